@@ -1,5 +1,6 @@
 using Cairn.Drives.Local;
 using Cairn.Drives.Losses;
+using Cairn.Drives.Marks;
 using Cairn.Drives.Os;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Ids;
@@ -20,7 +21,7 @@ namespace Cairn.Drives.Bays;
 /// close it.
 /// (3) If the right drive is back, or a poisoned one can be reopened, put it into service.
 /// (4) If its index is damaged, replace it with one that holds the readable rows. Delete the old index once the other
-/// drives have restored the rest.
+/// drives have restored the rest. If both do not fit, delete it first, provided that the store does not need it.
 /// (5) Keep a full drive open for reads until it has free space. If it were reopened earlier, its next write would
 /// fail.
 /// (6) Keep a drive that was restored to an older state open, but report it as Offline until the store has pruned it.
@@ -111,6 +112,10 @@ public sealed class DriveBay : IDrive
 
     /// <summary>Whether the drive is the only one of its store. It is null until a store uses the bay.</summary>
     public Func<bool>? IsOnlyDrive { get; set; }
+
+    /// <summary>Finds out whether the store would lose nothing with the index of the closed drive. That can take hours.</summary>
+    /// <remarks>The argument is the drive's testimony, if that is readable. The answer is no until a store uses the bay.</remarks>
+    public Func<Testimony?, CancellationToken, ValueTask<bool>> IsIndexSpareAsync { get; set; } = static (_, _) => new(false);
 
     /// <summary>True if the drive's index is damaged, and has not been repaired yet.</summary>
     public bool IsIndexDamaged => _isIndexDamaged;
@@ -422,15 +427,13 @@ public sealed class DriveBay : IDrive
         {
             await UnmountAsync(problem);
             Problem = problem;
-            await _parts.RepairIndexAsync(IsOnlyDrive?.Invoke() != false, _closing.Token);
+            await _parts.RepairIndexAsync(this, _closing.Token);
             _isIndexDamaged = false;
             Volatile.Write(ref _repairFailure, null);
         }
         catch (DriveIoException e)
         {
-            string remedy = e.Fault != DriveFault.Full ? ""
-                : IsDispensable?.Invoke() == true ? " Enlarge the drive, or put an empty one in its place, which the others will rebuild."
-                : " Free some space on the drive, or copy it to a larger one.";
+            string remedy = e.Fault == DriveFault.Full ? " Free some space on the drive, or copy it to a larger one." : "";
             Volatile.Write(ref _repairFailure, $"The repair of its index failed, and will be retried: {e.Message.TrimEnd('.')}.{remedy}");
         }
         finally

@@ -21,11 +21,8 @@ public sealed record DriveBayParts
     /// <summary>Whether the index of another drive of the node is being repaired.</summary>
     public Func<bool> IsOtherRepairing { get; init; } = static () => false;
 
-    /// <summary>
-    /// Replaces a damaged index with one that holds its readable rows. The drive must not be open. The argument is
-    /// false if the store is known to have other drives.
-    /// </summary>
-    public Func<bool, CancellationToken, ValueTask> RepairIndexAsync { get; init; } = static (_, _) => ValueTask.CompletedTask;
+    /// <summary>Replaces the damaged index of the bay's drive, which must not be open.</summary>
+    public Func<DriveBay, CancellationToken, ValueTask> RepairIndexAsync { get; init; } = static (_, _) => ValueTask.CompletedTask;
 
     /// <summary>
     /// Formats the path as a recovering drive with the bay's ID. It throws DriveIoException with a message for the user

@@ -5,7 +5,7 @@ using Cairn.Drives.Registers;
 
 namespace Cairn.Drives.Losses;
 
-/// <summary>Brings the copies of heads (<see cref="CopyRow"/>) up to date while a drive opens.</summary>
+/// <summary>Brings the copies of heads (<see cref="CopyRow"/>) up to date while a drive opens or is repaired.</summary>
 /// <remarks>
 /// Purpose: older releases and repairs change heads without their copies, and a copy can be damaged too.
 /// Invariants: the row <see cref="RecoveryKeys.Duplicated"/> exists only while every head equals its copy.

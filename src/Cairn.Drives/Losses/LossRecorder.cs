@@ -69,10 +69,12 @@ internal sealed class LossRecorder(DriveId drive)
         }
 
         bool isJournalLost = losses.Ranges.Any(range => range.Family == IndexFamily.Journal);
+        earlier.Ranges = [.. earlier.Ranges.Select(old => isJournalLost ? old with { IsJournalLost = true, AreKeysNamed = false } : old)];
+        isJournalLost |= await JournalLoss.RecordAsync(index, isJournalLost || hasLostWrites);
 
         // The shards no longer name the keys that an earlier repair has flagged, and this one may have lost those flags.
         bool areKeysNamed = losses.AreKeysNamed && identity is not null && !SystemRow.HasLostRanges(identity);
-        added = added.ConvertAll(range => range with { IsJournalLost = isJournalLost, AreKeysNamed = areKeysNamed });
+        added = added.ConvertAll(range => range with { IsJournalLost = isJournalLost, AreKeysNamed = areKeysNamed && !isJournalLost });
 
         DriveStatus stored = await StatusRows.ReadAsync(key => index.GetAsync(IndexFamily.System, key), wasRecovering);
         IndexBatch batch = CreateStatus(

@@ -75,6 +75,17 @@ internal sealed class IndexFolders(string root)
 
     public void DeleteNew() => OwnEntries.Delete(New);
 
+    /// <summary>Deletes the index and all older ones. The rename keeps a crash from leaving only some of its tables.</summary>
+    public void Discard()
+    {
+        Directory.CreateDirectory(Retained);
+        DeleteNew();
+        Move(Current, New);
+        DeleteNew();
+        DeleteOld();
+        LinuxCalls.SyncDirectory(Retained);
+    }
+
     /// <summary>Keeps the files of a log that is outside the drive with the old index.</summary>
     public void KeepLog(string folder)
     {

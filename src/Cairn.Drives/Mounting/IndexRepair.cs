@@ -12,10 +12,12 @@ namespace Cairn.Drives.Mounting;
 
 /// <summary>Replaces a damaged index with a new one that holds all of its readable rows.</summary>
 /// <remarks>
-/// Steps: (1) copy a scan of the old index into a new one; (2) record the losses in it; (3) swap the two; (4) record that
-/// the log is with the index. A log outside the drive is never changed, because the drive may be a copy.
-/// Failure: before (3), the old index stays in use, and none of its rows has changed. After a crash before (4), the
-/// new index ignores the old log by its numbers. The repair can always be repeated.
+/// Steps: (1) copy a scan of the old index into a new one; (2) record the losses in it, and update its copies of heads;
+/// (3) swap the two; (4) record that the log is with the index. A log outside the drive is never changed, because the
+/// drive may be a copy.
+/// If the copy does not fit and the store does not need the old index, that is deleted, and the steps build an empty one.
+/// Failure: otherwise, the old index stays in use before (3), and none of its rows has changed. After a crash before (4),
+/// the new index ignores the old log by its numbers. The repair can always be repeated.
 /// See: docs/design/index-repair.md.
 /// </remarks>
 internal static class IndexRepair
@@ -37,6 +39,29 @@ internal static class IndexRepair
         }
 
         IndexFolders folders = new(parts.Files.Root);
+        try
+        {
+            return await ReplaceAsync(parts, folders, log, cancellationToken);
+        }
+        catch (DriveIoException full) when (full.Fault == DriveFault.Full)
+        {
+            if (!await IsSpareAsync(parts, folders, log, cancellationToken))
+            {
+                throw;
+            }
+        }
+
+        await parts.Threads.RunAsync(() => OsFault.Guard(folders.Discard));
+        return await ReplaceAsync(parts, folders, log with { Folder = null }, cancellationToken);
+    }
+
+    /// <summary>Deletes the old indexes that repairs have kept in a drive's folder. It waits for the device.</summary>
+    /// <exception cref="DriveIoException">The device failed.</exception>
+    public static void DeleteOldIndexes(string root) => OsFault.Guard(new IndexFolders(root).DeleteOld);
+
+    private static async Task<IndexRepairResult> ReplaceAsync(
+        IndexRepairParts parts, IndexFolders folders, FoundLog log, CancellationToken cancellationToken)
+    {
         await parts.Threads.RunAsync(() => OsFault.Guard(folders.MakeRoom));
         RocksDbSettings settings = new() { Environment = parts.Environment, Path = folders.New };
         IndexRepairResult result;
@@ -46,6 +71,7 @@ internal static class IndexRepair
             result = await parts.Threads.RunAsync(() => OsFault.Guard(() => Copy(parts, folders, log, cancellationToken))); // (1)
             await using RocksDbIndex index = await RocksDbIndex.OpenAsync(settings, parts.Threads);
             await new LossRecorder(parts.Drive).FinishAsync(index, result.Losses); // (2)
+            await CopyHeadsAsync(index);
         }
         catch
         {
@@ -61,9 +87,43 @@ internal static class IndexRepair
         return result with { OldIndex = old };
     }
 
-    /// <summary>Deletes the old indexes that repairs have kept in a drive's folder. It waits for the device.</summary>
-    /// <exception cref="DriveIoException">The device failed.</exception>
-    public static void DeleteOldIndexes(string root) => OsFault.Guard(new IndexFolders(root).DeleteOld);
+    // The next opening would do this too, but further damage may come first.
+    private static async Task CopyHeadsAsync(RocksDbIndex index)
+    {
+        IndexBatch completion = new();
+        await new HeadCopies(index, isFullAsync: static _ => new(false)).UpdateAsync(completion);
+        if (!completion.IsEmpty)
+        {
+            await index.WriteAsync(completion);
+        }
+    }
+
+    // A drive that is outdated, refused or not merged yet can hold values of which the other drives know nothing.
+    private static async Task<bool> IsSpareAsync(
+        IndexRepairParts parts, IndexFolders folders, FoundLog log, CancellationToken cancellationToken)
+    {
+        if (parts.IsIndexSpareAsync is not { } isSpareAsync || parts.IsThorough)
+        {
+            return false;
+        }
+
+        RocksDbSettings settings = new()
+        {
+            Environment = parts.Environment,
+            Path = folders.Current,
+            LogDirectory = folders.Current,
+            WalDirectory = log.Folder,
+        };
+        SalvageIndex old;
+        using (IndexScan scan = await parts.Threads.RunAsync(
+            () => OsFault.Guard(() => new IndexScan(settings, isLogMissing: log.Problem is not null))))
+        {
+            old = await SalvageIndex.LoadAsync(scan, static _ => { });
+        }
+
+        return old is { IsRestored: false, Testimony: null or { IsAccepted: false } }
+            && await isSpareAsync(old.Testimony, cancellationToken);
+    }
 
     private static IndexRepairResult Copy(
         IndexRepairParts parts, IndexFolders folders, FoundLog log, CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using Cairn.Drives.Index.RocksDb;
+using Cairn.Drives.Marks;
 using Cairn.Drives.Os;
 using Cairn.Drives.Registers;
 using Cairn.Drives.Salvage;
@@ -25,6 +26,9 @@ internal sealed record IndexRepairParts
     /// the old index.
     /// </summary>
     public bool IsThorough { get; init; }
+
+    /// <summary>Decides whether the old index may be deleted if the new one does not fit beside it. Null means never.</summary>
+    public Func<Testimony?, CancellationToken, ValueTask<bool>>? IsIndexSpareAsync { get; init; }
 
     /// <summary>Called for each key that this or earlier damage is known to concern. A key may occur more than once.</summary>
     public Action<RegisterKey, KeyDamage>? OnDamagedKey { get; init; }

@@ -227,8 +227,8 @@ public sealed class LocalDriveSet : IAsyncDisposable
             MountAsync = onFault => failure is null ? path.MountAsync(onFault) : throw failure,
             FormatEmptyAsync = () => failure is null ? path.FormatEmptyAsync() : throw failure,
             IsOtherRepairing = () => bays().Any(bay => bay.IsRepairing),
-            RepairIndexAsync = (mayBeOnlyDrive, cancellationToken) => OsDriveMount.RepairIndexAsync(
-                path.Name, format, environment, options, isThorough: mayBeOnlyDrive && format.Drives.Count == 1, cancellationToken),
+            RepairIndexAsync = (bay, cancellationToken) => OsDriveMount.RepairIndexAsync(
+                path.Name, format, environment, options, bay, cancellationToken),
             Time = options.Time,
             Scheduler = options.Scheduler,
             ProbePeriod = options.ProbePeriod,

@@ -87,6 +87,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
     }
 
     /// <summary>Replaces the index of a closed drive with one that holds its readable rows, and records what is lost.</summary>
+    /// <remarks>The bay says what the store knows about its other drives. Without one, nothing is assumed of them.</remarks>
     /// <exception cref="DriveIoException">The path holds another drive, or the device failed. The call can be
     /// repeated.</exception>
     public static async ValueTask RepairIndexAsync(
@@ -94,7 +95,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
         DriveFormat expected,
         RocksDbEnvironment environment,
         OsDriveOptions options,
-        bool isThorough,
+        DriveBay? bay,
         CancellationToken cancellationToken)
     {
         await using OsDriveMount mount = await TakeAsync(path, environment, options);
@@ -106,7 +107,8 @@ internal sealed class OsDriveMount : IAsyncDisposable
             Threads = mount.Threads,
             Environment = environment,
             LogFolders = options.WalDirectory is { } logs ? [logs] : [],
-            IsThorough = isThorough,
+            IsThorough = bay?.IsOnlyDrive?.Invoke() != false && expected.Drives.Count == 1,
+            IsIndexSpareAsync = bay?.IsIndexSpareAsync,
         };
         await IndexRepair.RunAsync(parts, cancellationToken);
     }

@@ -15,7 +15,7 @@ public sealed record LostRange(IndexRange Keys, Ballot Ballot)
     /// <summary>The period of the writes that a range of System may have lost with the log. It is empty for any other range.</summary>
     public BallotWindow Log { get; init; }
 
-    /// <summary>True if the same repair has lost lines of the journal.</summary>
+    /// <summary>True if the journal may lack lines of any period, through this repair or another one.</summary>
     public bool IsJournalLost { get; init; }
 
     /// <summary>True if each lost register of the range that has a shard or a noncurrent version is flagged as damaged.</summary>

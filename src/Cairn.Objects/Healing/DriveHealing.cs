@@ -26,6 +26,7 @@ internal sealed class DriveHealing
     private readonly DriveRebuild _rebuild;
     private readonly JournalCatchUp _catchUp;
     private readonly RangeRestore _ranges;
+    private readonly JournalRestore _journal;
     private bool _isExpected;
     private volatile bool _isOwed;
     private bool _wasAbsent;
@@ -44,6 +45,7 @@ internal sealed class DriveHealing
         _run = new WantedJob(engine.Background, _job, HealAsync);
         _rebuild = new DriveRebuild(engine, _job);
         _catchUp = new JournalCatchUp(engine, new RegisterHealer(engine), _job);
+        _journal = new JournalRestore(engine, target);
         Progress = new HealProgress(engine.Environment.Time);
         _ranges = new RangeRestore(engine, target, _job, Progress, onRangeEnded);
         _job.Measure = () => Progress.Activity == HealActivity.Idle
@@ -121,6 +123,7 @@ internal sealed class DriveHealing
             Changed?.Invoke(this);
         }
 
+        await _journal.StartIfNeededAsync(stopping);
         return null;
     }
 

@@ -98,6 +98,9 @@ internal sealed class Hearing
     public bool MayHoldOwnWrites(DriveId drive) =>
         HasRival(drive) || (FindWitnesses(drive).Any(witness => Disputes(drive, witness)) && !IsMajority(IsSound));
 
+    /// <summary>Whether a drive that has not testified remembers a mark that one of the others lacks.</summary>
+    public bool IsContradictedBy(Testimony absent) => _heard.Values.Any(absent.Accuses);
+
     private Testimony? Find(DriveId drive) => _heard.GetValueOrDefault(drive);
 
     private bool Accuses(DriveId witness, DriveId drive) => _accusations.ContainsKey((witness, drive));

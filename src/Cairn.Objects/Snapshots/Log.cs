@@ -25,4 +25,11 @@ internal static partial class Log
 
     [LoggerMessage(4704, LogLevel.Information, "The accepted drive {Name} has been merged with the other drives.")]
     public static partial void Merged(ILogger logger, string name);
+
+    [LoggerMessage(
+        4710,
+        LogLevel.Warning,
+        "Drive {Name} has no space to repair its damaged index. The other drives hold all of its data, so the index is deleted "
+            + "and the drive is rebuilt.")]
+    public static partial void IndexIsSpare(ILogger logger, string name);
 }

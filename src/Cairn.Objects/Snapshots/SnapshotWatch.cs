@@ -34,6 +34,7 @@ internal sealed class SnapshotWatch(StoreEngine engine, MarkExchange marks, Heal
             {
                 _drives[bay] = new DriveReconciliation(engine, marks, healer, bay);
                 bay.IsDispensable = _drives[bay].IsDispensable;
+                bay.IsIndexSpareAsync = new SpareIndexCheck(engine, marks, bay, stopping).RunAsync;
                 engine.HandleOf(bay.Id).IsRetaining = () => bay.Drive is not { IsRetaining: false };
             }
 

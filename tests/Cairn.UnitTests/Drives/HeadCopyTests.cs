@@ -58,6 +58,21 @@ public sealed class HeadCopyTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Copies_are_usable_before_the_first_start_after_a_repair()
+    {
+        await _drive.ReopenAsync();
+        await SetAsync(User, "alice");
+        await DamageNewestAsync(IndexFamily.Journal, isDeleted: true);
+        await DriveRepair.RunAsync(_drive.Folder, [], static (_, _) => { }, static _ => { }, Token);
+        await DamageNewestAsync(IndexFamily.Heads);
+
+        LostRange[] ranges = await RepairAsync();
+
+        Assert.Equal("alice", DriveFixture.Show(await _drive.ReadAsync(User)));
+        Assert.DoesNotContain(ranges, range => range.Covers(User));
+    }
+
+    [Fact]
     public async Task Segments_of_the_change_log_stay_in_the_range()
     {
         await _drive.ReopenAsync();

@@ -323,7 +323,7 @@ public sealed class LocalDriveSetTests
 
         string[] before = List("index");
         using RocksDbEnvironment environment = new();
-        await OsDriveMount.RepairIndexAsync(scratch.Paths[0], format, environment, scratch.Options, isThorough: false, Token);
+        await OsDriveMount.RepairIndexAsync(scratch.Paths[0], format, environment, scratch.Options, bay: null, Token);
         Assert.Equal(before, List("retained/index-1"));
 
         string[] List(string folder) =>
