@@ -1,4 +1,5 @@
 using Cairn.Objects;
+using Cairn.Objects.Layout;
 using Cairn.Objects.Listing;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
@@ -95,6 +96,12 @@ internal sealed class RecoveryOracle(SimCluster cluster, LedgerClient client)
     public async Task CheckEndAsync(SimNode node, IReadOnlyList<LedgerSlot> lost)
     {
         ShardCensus census = new(cluster.Disks);
+
+        // Only a salvage reads a drained drive. CheckShards demands that the shards for it are kept.
+        ShardCensus inService = new(cluster.Disks.Except(
+            from drive in node.LastLayout!.Drives
+            where drive.Duty == LayoutDuty.Left
+            select cluster.Nodes[cluster.NumberOf(drive.Node)].FindDisk(drive.Id)!));
         IReadOnlyList<ObjectDescription> listed = await ListAsync(node, "at the end");
         foreach (LedgerSlot slot in client.Slots)
         {
@@ -105,7 +112,7 @@ internal sealed class RecoveryOracle(SimCluster cluster, LedgerClient client)
             string? violation = seen switch
             {
                 null when !lost.Contains(slot) => "Unreadable, but not listed as lost",
-                null when slot.Writes[^1].Content is { } last && census.IsStored(last) => "Wrongly listed as lost",
+                null when slot.Writes[^1].Content is { } last && inService.IsStored(last) => "Wrongly listed as lost",
                 null => null,
                 _ when seen < slot.Survivor => "Not recovered, although it had k intact shards",
                 _ when row?.ETag != content?.ETag => "The listing differs from the read",

@@ -88,9 +88,13 @@ internal sealed class SimOperator(SimCluster cluster, LedgerClient client, Outco
         // A loss without a remedy is still being decided, and so is a pending value.
         return needsCheck
             && !safety.IsCatchingUp
-            && losses.All(lost => lost.Remedy is not null)
+            && losses.All(lost => lost.Remedy is not null || IsLeftToSalvage(lost, node))
             && cluster.Nodes.SelectMany(each => each.Bays).All(bay => bay.FindPending(TimeSpan.Zero).Count == 0);
     }
+
+    // The store advises no command while drained drives may hold the missing shards.
+    private static bool IsLeftToSalvage(LostVersion lost, SimNode node) => lost.AbsentDrives.Count > 0
+        && lost.AbsentDrives.All(id => node.LastLayout!.Drives.Any(drive => drive.Id.ToString() == id && drive.Duty == LayoutDuty.Left));
 
     private async Task<bool> TryCheckAsync()
     {
