@@ -71,7 +71,7 @@ public sealed class Catalogue(BucketArchive archive, IEnumerable<CatalogueLayer>
         foreach (Cursor cursor in _cursors)
         {
             if (await cursor.SeekAsync(key, cancellationToken) is { } found
-                && (first is null || KeyOrder.Compare(found.Key, first.Key) <= 0))
+                && (first is null || Utf8Order.Compare(found.Key, first.Key) <= 0))
             {
                 first = found;
             }
@@ -90,7 +90,7 @@ public sealed class Catalogue(BucketArchive archive, IEnumerable<CatalogueLayer>
         public async ValueTask<KeyHistory?> SeekAsync(string key, CancellationToken cancellationToken)
         {
             _index ??= await archive.ReadRecordAsync(layer.Index, BackupJson.Default.PageAddressArray, cancellationToken);
-            while (_pageIndex < _index.Length && KeyOrder.Compare(_index[_pageIndex].LastKey, key) < 0)
+            while (_pageIndex < _index.Length && Utf8Order.Compare(_index[_pageIndex].LastKey, key) < 0)
             {
                 (_page, _pageIndex, _rowIndex) = (null, _pageIndex + 1, 0);
             }
@@ -101,7 +101,7 @@ public sealed class Catalogue(BucketArchive archive, IEnumerable<CatalogueLayer>
             }
 
             _page ??= await archive.ReadRecordAsync(_index[_pageIndex].Block, BackupJson.Default.KeyHistoryArray, cancellationToken);
-            while (KeyOrder.Compare(_page[_rowIndex].Key, key) < 0)
+            while (Utf8Order.Compare(_page[_rowIndex].Key, key) < 0)
             {
                 _rowIndex++;
             }

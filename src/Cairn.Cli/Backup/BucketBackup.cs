@@ -116,7 +116,7 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
             ILookup<string, ChangeReport> byKey = changes.ToLookup(change => change.Key);
             Catalogue catalogue = new(archive, _run.Layers);
             IAsyncEnumerable<KeyPair> pairs = retried.Union(byKey.Select(key => key.Key))
-                .Order(Comparer<string>.Create(KeyOrder.Compare))
+                .Order(Comparer<string>.Create(Utf8Order.Compare))
                 .ToAsyncEnumerable()
                 .Select(async (string key, CancellationToken token) =>
                     new KeyPair(key, (await catalogue.FindAsync(key, token))?.Versions ?? [], []));

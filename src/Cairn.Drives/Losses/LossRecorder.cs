@@ -45,7 +45,7 @@ internal sealed class LossRecorder(DriveId drive)
         if (recorded is null && identity is not null && SystemRow.HasLostRanges(identity))
         {
             // The earlier ranges are lost with both of their rows, so they can have been anywhere.
-            added = [new LostRange(new IndexRange(IndexFamily.Heads, default, KeyRange.End), ballot)];
+            added = [new LostRange(new IndexRange(IndexFamily.Heads, default, KeyOrder.End), ballot)];
         }
 
         await FlagAsync(index, added, ballot); // (1)
@@ -55,7 +55,7 @@ internal sealed class LossRecorder(DriveId drive)
         bool wasRecovering = identity is not null && SystemRow.DecodeIdentity(identity).IsRecovering;
         bool hasLostWrites = losses.Records.Count > 0;
         bool hasLostStatus = identity is null || losses.Ranges.Any(range => range.Family == IndexFamily.System);
-        LostRange status = new(new IndexRange(IndexFamily.System, default, KeyRange.End), ballot);
+        LostRange status = new(new IndexRange(IndexFamily.System, default, KeyOrder.End), ballot);
         if (hasLostStatus && !hasLostWrites && !wasRecovering && !added.Exists(range => range.IsOfEmptyIndex))
         {
             added.Add(status);

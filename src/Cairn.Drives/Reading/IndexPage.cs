@@ -1,5 +1,4 @@
 using Cairn.Drives.Index;
-using Cairn.Drives.Records;
 
 namespace Cairn.Drives.Reading;
 
@@ -23,7 +22,7 @@ internal static class IndexPage
         await index.ScanAsync(() =>
         {
             long bytes = 0;
-            using IIndexCursor cursor = index.OpenCursor(family, lower, KeyRange.End);
+            using IIndexCursor cursor = index.OpenCursor(family, lower, KeyOrder.End);
             while (rows.Count < maxRows && bytes < maxBytes && cursor.MoveNext())
             {
                 rows.Add((cursor.Key.ToArray(), cursor.Value.ToArray()));

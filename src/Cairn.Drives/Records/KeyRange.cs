@@ -5,9 +5,6 @@ namespace Cairn.Drives.Records;
 /// <summary>Arithmetic on keys in byte order.</summary>
 internal static class KeyRange
 {
-    /// <inheritdoc cref="KeyOrder.End"/>
-    public static byte[] End => KeyOrder.End;
-
     /// <summary>The lowest key that does not start with the prefix but is above all that do.</summary>
     public static byte[] Successor(ReadOnlySpan<byte> prefix)
     {
@@ -19,7 +16,7 @@ internal static class KeyRange
 
         if (length == 0)
         {
-            return End;
+            return KeyOrder.End;
         }
 
         byte[] successor = prefix[..length].ToArray();

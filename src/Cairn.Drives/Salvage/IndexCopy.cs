@@ -120,7 +120,7 @@ internal sealed class IndexCopy(IndexScan scan, IndexBuilder index, Cancellation
         // Every index has this row, so its absence without a known loss shows that any number of tables is missing.
         if (row is { Value: null, Doubt: RowDoubt.None })
         {
-            Array.ForEach(Enum.GetValues<IndexFamily>(), family => scan.Lost.Add(family, default, KeyRange.End));
+            Array.ForEach(Enum.GetValues<IndexFamily>(), family => scan.Lost.Add(family, default, KeyOrder.End));
         }
 
         return false;

@@ -90,7 +90,7 @@ internal sealed class IndexScan : IDisposable
     public IEnumerable<ScannedRow> Read(IndexFamily family, byte[] lower, byte[] upper) =>
         ReadAll(family, lower, upper).Where(row => row.Value is not null);
 
-    public IEnumerable<ScannedRow> Read(IndexFamily family) => Read(family, [], KeyRange.End);
+    public IEnumerable<ScannedRow> Read(IndexFamily family) => Read(family, [], KeyOrder.End);
 
     public void Dispose() => _filters.Dispose();
 

@@ -39,7 +39,7 @@ internal static class ScrubWeight
         long weight = 0;
         await index.ScanAsync(() =>
         {
-            using IIndexCursor cursor = index.OpenCursor(family, lower, KeyRange.End);
+            using IIndexCursor cursor = index.OpenCursor(family, lower, KeyOrder.End);
             while (rows < MaxRows && cursor.MoveNext())
             {
                 weight += Compute(family, cursor.Key, cursor.IsPacked ? [] : cursor.Value);

@@ -113,7 +113,7 @@ internal sealed class ServerBucket(ServerReader reader, string name, bool hasVer
         .. page.Elements()
             .Where(entry => entry.Name.LocalName is "Contents" or "Version" or "DeleteMarker")
             .Select(entry => Parse(entry, Decode(page, S3Xml.Text(entry, "Key")), isMarker: entry.Name.LocalName == "DeleteMarker"))
-            .OrderBy(version => version.Key, Comparer<string>.Create(KeyOrder.Compare)),
+            .OrderBy(version => version.Key, Comparer<string>.Create(Utf8Order.Compare)),
     ];
 
     private ServerVersion Parse(XElement entry, string key, bool isMarker) => new(this, key)

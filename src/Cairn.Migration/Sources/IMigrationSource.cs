@@ -13,7 +13,7 @@ public interface IMigrationSource
     /// <summary>Reads everything except the objects.</summary>
     Task<SourceCatalog> ReadCatalogAsync(CancellationToken cancellationToken);
 
-    /// <summary>Lists each key of a bucket once, in <see cref="KeyOrder"/>. A migration lists each bucket three times.</summary>
+    /// <summary>Lists each key of a bucket once, in <see cref="Utf8Order"/>. A migration lists each bucket three times.</summary>
     IAsyncEnumerable<SourceKey> ListKeysAsync(string bucket, CancellationToken cancellationToken);
 
     /// <summary>Lists one key again. A source that cannot change returns <paramref name="listed"/>.</summary>

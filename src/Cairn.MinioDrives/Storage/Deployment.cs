@@ -54,7 +54,7 @@ internal sealed class Deployment
         ];
         while (listings.Count > 0)
         {
-            string next = listings.Select(listing => listing.Current.Key).Min(Comparer<string>.Create(KeyOrder.Compare))!;
+            string next = listings.Select(listing => listing.Current.Key).Min(Comparer<string>.Create(Utf8Order.Compare))!;
             List<StoredKey> copies = [];
             while (listings.Find(listing => listing.Current.Key == next) is { } listing)
             {

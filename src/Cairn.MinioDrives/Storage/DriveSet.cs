@@ -16,7 +16,7 @@ internal abstract class DriveSet(IReadOnlyList<Drive> drives, int size)
     private const int StepsPerPrefetch = 128;
 
     private static readonly Comparer<Step> StepOrder = Comparer<Step>.Create(
-        (left, right) => KeyOrder.Compare(left.Name, right.Name) is not 0 and int order ? order : left.Kind - right.Kind);
+        (left, right) => Utf8Order.Compare(left.Name, right.Name) is not 0 and int order ? order : left.Kind - right.Kind);
 
     protected enum StepKind
     {

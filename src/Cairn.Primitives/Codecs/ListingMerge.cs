@@ -25,7 +25,7 @@ public static class ListingMerge
         TRight? right = await ReadNextAsync(rights, getRightKey, previous: null);
         while (left is not null || right is not null)
         {
-            int order = right is null ? -1 : left is null ? 1 : KeyOrder.Compare(getLeftKey(left), getRightKey(right));
+            int order = right is null ? -1 : left is null ? 1 : Utf8Order.Compare(getLeftKey(left), getRightKey(right));
             yield return (order <= 0 ? left : null, order >= 0 ? right : null);
             if (order <= 0)
             {
@@ -69,7 +69,7 @@ public static class ListingMerge
             return null;
         }
 
-        if (previous is not null && KeyOrder.Compare(getKey(previous), getKey(listing.Current)) >= 0)
+        if (previous is not null && Utf8Order.Compare(getKey(previous), getKey(listing.Current)) >= 0)
         {
             throw new InvalidDataException(
                 $"The server lists {getKey(listing.Current)} after {getKey(previous)}, but only sorted listings can be compared. "

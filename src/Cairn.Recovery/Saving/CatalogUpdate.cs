@@ -50,7 +50,7 @@ internal sealed class CatalogUpdate
     public async Task SyncAsync(string first, string end, IAsyncEnumerable<LiveKey> listing, CancellationToken cancellationToken)
     {
         // A layer is sorted, so returning to an earlier key needs a new layer.
-        if (KeyOrder.Compare(first, _position) < 0)
+        if (Utf8Order.Compare(first, _position) < 0)
         {
             await CheckpointAsync(cancellationToken);
             _saved = new Catalogue(_archive, _run.Layers);
@@ -58,9 +58,9 @@ internal sealed class CatalogUpdate
 
         _position = end;
         IAsyncEnumerable<(KeyHistory? Saved, LiveKey? Live)> pairs = ListingMerge.PairAsync(
-            _saved.ReadFromAsync(first, cancellationToken).TakeWhile(history => KeyOrder.Compare(history.Key, end) < 0),
+            _saved.ReadFromAsync(first, cancellationToken).TakeWhile(history => Utf8Order.Compare(history.Key, end) < 0),
             history => history.Key,
-            listing.TakeWhile(live => KeyOrder.Compare(live.Key, end) < 0),
+            listing.TakeWhile(live => Utf8Order.Compare(live.Key, end) < 0),
             live => live.Key,
             cancellationToken);
         await foreach ((KeyHistory? Saved, LiveKey? Live)[] batch in pairs.Chunk(BatchKeys))

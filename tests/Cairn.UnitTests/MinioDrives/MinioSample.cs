@@ -60,7 +60,7 @@ internal sealed class MinioSample : IDisposable
         {
             Dictionary<string, JsonElement> expected = bucket.Value.GetProperty("keys").Deserialize<Dictionary<string, JsonElement>>()!;
             List<SourceKey> keys = await source.ListKeysAsync(bucket.Name, Token).ToListAsync(Token);
-            Assert.All(keys.Zip(keys.Skip(1)), pair => Assert.True(KeyOrder.Compare(pair.First.Key, pair.Second.Key) < 0));
+            Assert.All(keys.Zip(keys.Skip(1)), pair => Assert.True(Utf8Order.Compare(pair.First.Key, pair.Second.Key) < 0));
             foreach (SourceKey key in keys)
             {
                 JsonElement[] versions = expected.Remove(key.Key, out JsonElement recorded) ? [.. recorded.EnumerateArray()] : [];

@@ -68,7 +68,7 @@ internal sealed class FolderWalk(string root, bool isSorted, TransferOptions opt
         {
             FileSystemEnumerable<string> names = new(
                 Path.Join(root, prefix), static (ref entry) => string.Concat(entry.FileName, entry.IsDirectory ? "/" : ""), Everything);
-            return isSorted ? names.Order(Comparer<string>.Create(KeyOrder.Compare)) : names;
+            return isSorted ? names.Order(Comparer<string>.Create(Utf8Order.Compare)) : names;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

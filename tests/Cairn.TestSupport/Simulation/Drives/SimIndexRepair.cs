@@ -29,7 +29,7 @@ internal sealed class SimIndexRepair(SimDisk disk) : IDriveIndex
         // The names are rows of Journal without a checksum, so that family is checked before there are any.
         foreach (IndexFamily family in Enum.GetValues<IndexFamily>().OrderBy(family => family != IndexFamily.Journal))
         {
-            ranges.AddRange(isMissing ? [new IndexRange(family, default, KeyRange.End)] : DropDamaged(disk.Tables, family, note));
+            ranges.AddRange(isMissing ? [new IndexRange(family, default, KeyOrder.End)] : DropDamaged(disk.Tables, family, note));
         }
 
         ranges = [.. ranges.Select(range => hasCopies ? CutAtCopies(range) : range).OrderBy(range => range.Family)];
@@ -127,7 +127,7 @@ internal sealed class SimIndexRepair(SimDisk disk) : IDriveIndex
             lower = [.. row.Key, 0];
         }
 
-        return isInGap ? [.. ranges, new IndexRange(family, lower, KeyRange.End)] : ranges;
+        return isInGap ? [.. ranges, new IndexRange(family, lower, KeyOrder.End)] : ranges;
     }
 
     // The real repair learns the names of lost heads from their shards, and those of lost shards from their heads.

@@ -118,7 +118,7 @@ public sealed class ObjectInputTests : IDisposable
             Assert.False(filter.ExcludesAllBelow(second) && filter.Includes(second + Pick()), first);
             Assert.Equal(
                 Math.Sign(Encoding.UTF8.GetBytes(first).AsSpan().SequenceCompareTo(Encoding.UTF8.GetBytes(second))),
-                Math.Sign(KeyOrder.Compare(first, second)));
+                Math.Sign(Utf8Order.Compare(first, second)));
         }
 
         string Pick() => string.Concat(random.GetItems(pieces, random.Next(6)));

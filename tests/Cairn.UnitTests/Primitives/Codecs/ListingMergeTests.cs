@@ -5,7 +5,7 @@ namespace Cairn.UnitTests.Primitives.Codecs;
 
 public sealed class ListingMergeTests
 {
-    private static readonly Comparer<string> Order = Comparer<string>.Create(KeyOrder.Compare);
+    private static readonly Comparer<string> Order = Comparer<string>.Create(Utf8Order.Compare);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 

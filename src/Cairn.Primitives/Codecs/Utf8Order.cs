@@ -1,7 +1,7 @@
 namespace Cairn.Primitives.Codecs;
 
 /// <summary>The order of S3 listings, which is the order of the keys' UTF-8 bytes.</summary>
-public static class KeyOrder
+public static class Utf8Order
 {
     public static int Compare(string left, string right)
     {
