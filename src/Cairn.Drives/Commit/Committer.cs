@@ -259,6 +259,7 @@ internal sealed class Committer : IAsyncDisposable
                 }
 
                 _batch.Clear();
+                _batch.IsOfOnlyDrive = _standing.Loss.IsOnlyDrive();
                 _scope.BeginWrite(_batch);
                 long started = _time.GetTimestamp();
                 await _index.WriteAsync(_batch);

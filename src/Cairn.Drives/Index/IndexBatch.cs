@@ -9,6 +9,9 @@ public sealed class IndexBatch
 
     public bool IsEmpty => _changes.Count == 0;
 
+    /// <summary>True if no other drive has these changes, so that the log must be able to name their keys after damage.</summary>
+    internal bool IsOfOnlyDrive { get; set; }
+
     /// <summary>Sets a key. The memory must stay unchanged until the batch is written.</summary>
     public void Put(IndexFamily family, ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value) =>
         _changes.Add(new IndexChange(family, key, value, false));

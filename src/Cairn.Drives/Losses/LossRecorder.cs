@@ -53,8 +53,10 @@ internal sealed class LossRecorder(DriveId drive)
 
         // (3)
         bool wasRecovering = identity is not null && SystemRow.DecodeIdentity(identity).IsRecovering;
-        bool hasLostWrites = losses.Records.Count > 0;
-        bool hasLostStatus = identity is null || losses.Ranges.Any(range => range.Family == IndexFamily.System);
+        bool hasLostWrites = losses is { Records.Count: > 0, AreRecordsInRanges: false };
+        bool hasLostStatus = identity is null
+            || losses.AreRecordsInRanges
+            || losses.Ranges.Any(range => range.Family == IndexFamily.System);
         LostRange status = new(new IndexRange(IndexFamily.System, default, KeyOrder.End), ballot);
         if (hasLostStatus && !hasLostWrites && !wasRecovering && !added.Exists(range => range.IsOfEmptyIndex))
         {
@@ -70,7 +72,7 @@ internal sealed class LossRecorder(DriveId drive)
 
         bool isJournalLost = losses.Ranges.Any(range => range.Family == IndexFamily.Journal);
         earlier.Ranges = [.. earlier.Ranges.Select(old => isJournalLost ? old with { IsJournalLost = true, AreKeysNamed = false } : old)];
-        isJournalLost |= await JournalLoss.RecordAsync(index, isJournalLost || hasLostWrites);
+        isJournalLost |= await JournalLoss.RecordAsync(index, isJournalLost || losses.Records.Count > 0);
 
         // The shards no longer name the keys that an earlier repair has flagged, and this one may have lost those flags.
         bool areKeysNamed = losses.AreKeysNamed && identity is not null && !SystemRow.HasLostRanges(identity);

@@ -19,7 +19,10 @@ internal sealed class IndexCopy(IndexScan scan, IndexBuilder index, Cancellation
 {
     // These rows describe the old log, or promise that the index is as it was at a clean shutdown.
     private static readonly byte[][] NotCopied =
-        [LogCheckpoint.Key, PendingHeads.Key, SystemRow.CleanKey, SystemRow.PendingKey, RecoveryKeys.Recalled, RecoveryKeys.Rebuild];
+    [
+        LogCheckpoint.Key, PendingHeads.Key, RecentKeys.Key, SystemRow.CleanKey, SystemRow.PendingKey, RecoveryKeys.Recalled,
+        RecoveryKeys.Rebuild,
+    ];
 
     private Ballot _highest;
 
@@ -64,6 +67,7 @@ internal sealed class IndexCopy(IndexScan scan, IndexBuilder index, Cancellation
         shards.Run(); // (2)
         RegisterCheck registers = new(this, shards);
         registers.Run(); // (3)
+        Array.ForEach(scan.LogGapKeys ?? [], LoseChange);
         CopyStatus(); // (4)
         IndexRange[] ranges = scan.Lost.ToArray();
         return new IndexLosses
@@ -71,6 +75,7 @@ internal sealed class IndexCopy(IndexScan scan, IndexBuilder index, Cancellation
             Ranges = ranges,
             Records = scan.LostRecords,
             LogGap = gap,
+            AreRecordsInRanges = scan.LogGapKeys is not null,
             AreKeysNamed = !ChecksAll && !registers.HasGuessed && ranges.All(range => range.Family == IndexFamily.Heads),
         };
     }
@@ -99,6 +104,14 @@ internal sealed class IndexCopy(IndexScan scan, IndexBuilder index, Cancellation
         index.Delete(IndexFamily.Heads, key.Encoded);
         scan.Lost.Add(IndexFamily.Heads, key.Encoded);
         Report(key, KeyDamage.RecordLost);
+    }
+
+    private void LoseChange(IndexKey row)
+    {
+        ReadOnlySpan<byte> register = row.Family == IndexFamily.Heads ? row.Bytes.Span : VersionRow.RegisterOf(row.Bytes.Span);
+        bool isKept = index.Find(row.Family, row.Bytes.Span) is not null;
+        scan.Lost.Add(row.Family, row.Bytes);
+        Report(RegisterKey.FromEncoded(register.ToArray()), isKept ? KeyDamage.MayBeOutdated : KeyDamage.RecordLost);
     }
 
     /// <returns>Whether the drive was recovering.</returns>

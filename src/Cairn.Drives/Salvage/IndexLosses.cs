@@ -12,8 +12,11 @@ public sealed record IndexLosses
     /// <remarks>The ranges of a family do not overlap. A range may still contain rows that were readable.</remarks>
     public IReadOnlyList<IndexRange> Ranges { get; init; } = [];
 
-    /// <summary>The parts of the write-ahead log that are lost. Their changes can concern any key.</summary>
+    /// <summary>The parts of the write-ahead log that are lost.</summary>
     public IReadOnlyList<LostRecords> Records { get; init; } = [];
+
+    /// <summary>True if the ranges cover every register that the lost records have changed. Otherwise, those can concern any key.</summary>
+    public bool AreRecordsInRanges { get; init; }
 
     /// <summary>The period of the lost changes, if the log is the index's own and only has gaps. Otherwise, it is null.</summary>
     public BallotWindow? LogGap { get; init; }

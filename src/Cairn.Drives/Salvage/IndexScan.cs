@@ -46,6 +46,7 @@ internal sealed class IndexScan : IDisposable
             bool hasLostEarlier = isLogMissing || LossMark.IsAt(settings.Path);
             LostRecords = hasLostEarlier && _log.Lost.Count == 0 ? [default] : _log.Lost;
             LogGap = hasLostEarlier ? null : _log.Gap;
+            LogGapKeys = hasLostEarlier ? null : _log.GapKeys;
             IsEmpty = _log.IsEmpty && inventory.Tables.All(table => table.Length == 0);
 
             // The copies may make up for what their choice finds lost.
@@ -73,6 +74,9 @@ internal sealed class IndexScan : IDisposable
 
     /// <inheritdoc cref="IndexLosses.LogGap"/>
     public BallotWindow? LogGap { get; }
+
+    /// <inheritdoc cref="LoggedRows.GapKeys"/>
+    public IndexKey[]? LogGapKeys { get; }
 
     /// <summary>False if the MANIFEST is damaged, so that a table may be missing without a lost range.</summary>
     public bool HasAllTables { get; }

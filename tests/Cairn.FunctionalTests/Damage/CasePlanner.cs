@@ -26,6 +26,9 @@ internal sealed class CasePlanner(PreparedStore store, FolderImage otherStore, u
     /// <summary>Files with records have several kinds of blocks, so they get more than one flip.</summary>
     private const int FlipsOfRecords = 3;
 
+    /// <summary>A flipped bit in the log is corrected, so only zeroed blocks make gaps.</summary>
+    private const int ZeroesOfLog = 8;
+
     public static Random CreateRandom(ulong seed, string name) =>
         new(BitConverter.ToInt32(SHA256.HashData(Encoding.UTF8.GetBytes($"{seed}/{name}"))));
 
@@ -54,7 +57,12 @@ internal sealed class CasePlanner(PreparedStore store, FolderImage otherStore, u
         {
             foreach (DamageKind damage in Enum.GetValues<DamageKind>())
             {
-                int count = damage == DamageKind.Flip && kind.HoldsRecords ? FlipsOfRecords : 1;
+                int count = damage switch
+                {
+                    DamageKind.Flip when kind.HoldsRecords => FlipsOfRecords,
+                    DamageKind.Zero when kind.Role == FileRole.Log => ZeroesOfLog,
+                    _ => 1,
+                };
                 for (int number = 1; number <= count; number++)
                 {
                     yield return Draw(

@@ -27,8 +27,8 @@ internal sealed class SingleDriveOracle(Trial trial, FileDamage? damage)
 
     private bool NeedsNoCommand => damage?.File.Kind.Role switch
     {
-        FileRole.Bookkeeping or FileRole.Log => false,
-        FileRole.Table or FileRole.Pack => damage.IsOfOneBlock,
+        FileRole.Bookkeeping => false,
+        FileRole.Table or FileRole.Pack or FileRole.Log => damage.IsOfOneBlock,
         _ => true,
     };
 

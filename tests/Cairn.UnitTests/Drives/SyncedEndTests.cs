@@ -116,7 +116,7 @@ public sealed class SyncedEndTests
             else if (damage == "of another opening")
             {
                 using SafeFileHandle file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write);
-                new SyncedEnd(LogCheckpoint.NewOpening(), LogFile: 1, NextSequence: 1000).Write(file);
+                new SyncedEnd(LogCheckpoint.NewOpening(), LogFile: 1, NextSequence: 1000, Keys: default).Write(file);
             }
             else if (damage != "deleted")
             {

@@ -108,8 +108,10 @@ internal sealed class IndexLog : IDisposable
     }
 
     /// <summary>Appends a record. Durable on return.</summary>
+    /// <param name="record">The record.</param>
+    /// <param name="recentKeys">The row of <see cref="RecentKeys"/> that includes this record, if there is one.</param>
     /// <exception cref="DriveIoException">The record may not be durable.</exception>
-    public void Append(ReadOnlySpan<byte> record)
+    public void Append(ReadOnlySpan<byte> record, byte[]? recentKeys = null)
     {
         if (NeedsFile)
         {
@@ -117,7 +119,7 @@ internal sealed class IndexLog : IDisposable
         }
 
         Write(record);
-        RecordSyncedEnd();
+        RecordSyncedEnd(recentKeys);
         if (_file!.EndsAmbiguously)
         {
             // A record that has a successor is never taken for a torn one.
@@ -145,7 +147,7 @@ internal sealed class IndexLog : IDisposable
         _syncedEnd = null;
     }
 
-    private void RecordSyncedEnd()
+    private void RecordSyncedEnd(byte[]? recentKeys)
     {
         if (Opening is not { } opening)
         {
@@ -155,7 +157,7 @@ internal sealed class IndexLog : IDisposable
         try
         {
             _syncedEnd ??= _files.Open(SyncedEnd.FileName, FileMode.OpenOrCreate, FileAccess.Write);
-            new SyncedEnd(opening, Newest, _sequence).Write(_syncedEnd);
+            new SyncedEnd(opening, Newest, _sequence, recentKeys).Write(_syncedEnd);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -10,6 +10,9 @@ internal static class LogSectors
     /// <summary>This many bytes move any offset that is not a safe boundary to one that is.</summary>
     public const int PaddingBytes = LogRecord.HeaderSize + MinZeros;
 
+    /// <summary>The size of a physical sector, and of a block of the usual file systems.</summary>
+    public const int BlockBytes = 4096;
+
     private const int SectorSize = 512;
 
     // A shorter run of zeros can occur at the end of any valid record.

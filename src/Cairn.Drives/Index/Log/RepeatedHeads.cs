@@ -13,9 +13,6 @@ namespace Cairn.Drives.Index.Log;
 /// </remarks>
 internal sealed class RepeatedHeads
 {
-    // The size of a physical sector, and of a block of the usual file systems.
-    private const int BlockBytes = 4096;
-
     private readonly Dictionary<IndexKey, (IndexChange Change, long SafeOffset)> _recent = [];
 
     // The size of the records so far. Those that are written while nothing is repeated do not count.
@@ -45,7 +42,7 @@ internal sealed class RepeatedHeads
         _offset += LogRecord.SizeOf(longer);
         foreach (IndexChange change in added)
         {
-            _recent[new IndexKey(change.Family, change.Key)] = (change, _offset + BlockBytes);
+            _recent[new IndexKey(change.Family, change.Key)] = (change, _offset + LogSectors.BlockBytes);
         }
 
         return longer;

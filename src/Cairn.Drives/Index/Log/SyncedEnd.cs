@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Cairn.Drives.Os;
 using Cairn.Primitives.Checksums;
+using Cairn.Primitives.Memory;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Drives.Index.Log;
@@ -16,14 +17,15 @@ namespace Cairn.Drives.Index.Log;
 /// <param name="Opening">The stamp of the log's files.</param>
 /// <param name="LogFile">The number of the file that holds the last durable batch.</param>
 /// <param name="NextSequence">The sequence number after that batch.</param>
-internal readonly record struct SyncedEnd(Guid Opening, long LogFile, long NextSequence)
+/// <param name="Keys">The row of <see cref="RecentKeys"/> up to that batch. It is empty if the log has none.</param>
+internal readonly record struct SyncedEnd(Guid Opening, long LogFile, long NextSequence, ReadOnlyMemory<byte> Keys)
 {
     public const string FileName = "log.synced";
 
     private const int FileOffset = 16;
     private const int SequenceOffset = 24;
-    private const int ChecksumOffset = 32;
-    private const int Size = ChecksumOffset + sizeof(uint);
+    private const int LengthOffset = 32;
+    private const int KeysOffset = 36;
 
     /// <returns>The recorded end if it lies in a file of that opening, from the first file on. Otherwise, null.</returns>
     public static SyncedEnd? Find(NumberedFiles files, Guid opening, long firstFile)
@@ -31,7 +33,7 @@ internal readonly record struct SyncedEnd(Guid Opening, long LogFile, long NextS
         byte[] bytes;
         try
         {
-            bytes = DamagedFile.Read(Path.Combine(files.Folder, FileName), count: Size);
+            bytes = DamagedFile.Read(Path.Combine(files.Folder, FileName));
         }
         catch (DriveIoException e) when (!e.IsOutOfResources)
         {
@@ -39,8 +41,10 @@ internal readonly record struct SyncedEnd(Guid Opening, long LogFile, long NextS
             return null;
         }
 
-        if (bytes.Length < Size
-            || BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(ChecksumOffset)) != Crc32C.Compute(bytes.AsSpan(0, ChecksumOffset)))
+        long size = KeysOffset;
+        size += bytes.Length < size ? 0 : BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(LengthOffset));
+        if (bytes.Length < size + sizeof(uint)
+            || BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan((int)size)) != Crc32C.Compute(bytes.AsSpan(0, (int)size)))
         {
             return null;
         }
@@ -48,7 +52,8 @@ internal readonly record struct SyncedEnd(Guid Opening, long LogFile, long NextS
         SyncedEnd end = new(
             new Guid(bytes.AsSpan(0, FileOffset), bigEndian: true),
             BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(FileOffset)),
-            BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(SequenceOffset)));
+            BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(SequenceOffset)),
+            bytes.AsMemory(KeysOffset..(int)size));
         return end.Opening == opening && end.LogFile >= firstFile ? end : null;
     }
 
@@ -56,11 +61,15 @@ internal readonly record struct SyncedEnd(Guid Opening, long LogFile, long NextS
     /// <exception cref="IOException">The device failed, or is full.</exception>
     public void Write(SafeFileHandle file)
     {
-        Span<byte> bytes = stackalloc byte[Size];
+        int size = KeysOffset + Keys.Length;
+        using PooledBuffer<byte> buffer = BufferPool.Rent(size + sizeof(uint));
+        Span<byte> bytes = buffer.Span[..(size + sizeof(uint))];
         _ = Opening.TryWriteBytes(bytes, bigEndian: true, out _);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[FileOffset..], LogFile);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[SequenceOffset..], NextSequence);
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes[ChecksumOffset..], Crc32C.Compute(bytes[..ChecksumOffset]));
+        BinaryPrimitives.WriteInt32LittleEndian(bytes[LengthOffset..], Keys.Length);
+        Keys.Span.CopyTo(bytes[KeysOffset..]);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes[size..], Crc32C.Compute(bytes[..size]));
         RandomAccess.Write(file, bytes, fileOffset: 0);
     }
 }

@@ -31,6 +31,7 @@ internal sealed class RocksDbIndex : IDriveIndex
     private readonly RocksDbBuffer _buffer;
     private readonly IndexLog _log;
     private readonly RepeatedHeads _repeated = new();
+    private readonly RecentKeys _recentKeys;
     private readonly List<IndexChange>[]? _unstored;
     private readonly RocksDbEnvironment _environment;
     private readonly DriveThreads _threads;
@@ -55,6 +56,7 @@ internal sealed class RocksDbIndex : IDriveIndex
         _packs = opening.Packs;
         _buffer = opening.Buffer;
         _log = opening.Log;
+        _recentKeys = new RecentKeys(opening.IsLogOnly ? _log.NextSequence : 0);
         _unstored = opening.Unstored;
         WasLossy = opening.WasLossy;
         StaleFiles = opening.StaleFiles;
@@ -179,7 +181,7 @@ internal sealed class RocksDbIndex : IDriveIndex
             throw new DriveIoException(DriveFault.Full, "The index needs free bytes and inodes to store its log.");
         }
 
-        batch = _repeated.AddTo(batch);
+        batch = _recentKeys.AddTo(_repeated.AddTo(batch), batch, _log.NextSequence);
         int size = LogRecord.SizeOf(batch);
         PooledBuffer<byte> record = BufferPool.Rent(size);
         LogRecord.Encode(batch, _log.NextSequence, record.Span[..size]);
@@ -448,14 +450,14 @@ internal sealed class RocksDbIndex : IDriveIndex
     private void AppendHere(ReadOnlySpan<byte> record)
     {
         using DevicePace.InlineCall inline = _writePace.BeginInline();
-        _log.Append(record);
+        _log.Append(record, _recentKeys.Row);
     }
 
     private Task<bool> AppendOnThreadAsync(ReadOnlyMemory<byte> record) =>
         _writePace.RunOnThreadAsync(_writeThread, (index: this, record), static call =>
         {
             call.index._threads.NoteLogWrite();
-            call.index._log.Append(call.record.Span);
+            call.index._log.Append(call.record.Span, call.index._recentKeys.Row);
             return true;
         });
 

@@ -52,8 +52,7 @@ internal sealed class DamageGuard(StoreEngine engine)
         _bays = bays;
         foreach (DriveBay bay in bays)
         {
-            bay.IsOnlyDrive = () =>
-                engine.Layout.Drives.All(drive => (drive.Id == bay.Id) == (drive.Duty != LayoutDuty.Left));
+            bay.IsOnlyDrive = () => IsOnly(bay.Id, engine.Layout.Drives);
         }
     }
 
@@ -83,4 +82,18 @@ internal sealed class DamageGuard(StoreEngine engine)
         && Damaged is { } drive
         && RegisterKey.Of(request.Space, request.Bucket, request.Prefix.Span) is var prefix
         && drive.Damage.Ranges.Any(range => !range.IsOfStatus && (range.IsOfHeads || request.AllVersions) && range.Overlaps(prefix));
+
+    // Each batch of a drive asks this, so it avoids an enumerator.
+    private static bool IsOnly(DriveId id, IReadOnlyList<LayoutDrive> drives)
+    {
+        for (int i = 0; i < drives.Count; i++)
+        {
+            if ((drives[i].Id == id) == (drives[i].Duty == LayoutDuty.Left))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 }
