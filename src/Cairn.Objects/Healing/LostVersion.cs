@@ -31,4 +31,7 @@ public sealed record LostVersion(string Id, string Name, VersionId Version, Loss
     /// The command that resolves the entry without destroying readable data, or null if there is none.
     /// </summary>
     public Remedy? Remedy { get; init; }
+
+    /// <summary>Whether the store still counts on one of the absent drives.</summary>
+    internal bool NeedsForce { get; init; }
 }

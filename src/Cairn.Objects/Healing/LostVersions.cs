@@ -236,7 +236,7 @@ public sealed class LostVersions
             return "The drives that respond hold no earlier state of the key that can be read.";
         }
 
-        if (!isForced && version.AbsentDrives.Count > 0)
+        if (!isForced && version.NeedsForce)
         {
             return "These drives are offline, recovering or drained, and may hold the missing shards: "
                 + string.Join(", ", version.AbsentDrives)
@@ -267,6 +267,8 @@ public sealed class LostVersions
         LossFinding earlier = isKept
             ? await FindEarlierAsync(key, slot, cancellationToken)
             : new LossFinding(LossKind.Unreachable, null);
+        DriveHandle[] drained = found.Kind == LossKind.Lost ? [.. FormerHolders.ListDrained(_engine.Placement)] : [];
+        List<DriveHandle> awaited = await ListAwaitedAsync(key, found.Value, drained);
         LostVersion version = new(IdOf(line), await _names.DescribeAsync(key), slot, kind)
         {
             Bucket = key.Space == RegisterSpace.Buckets
@@ -276,10 +278,11 @@ public sealed class LostVersions
             Written = found.Value is null ? null : RecordDates.GetCreated(found.Value),
             LastReadable = earlier is { Kind: null, Value: { } readable } ? RecordDates.GetCreated(readable) : null,
             IsLocked = found.Value is { } value && await IsLockedAsync(key, value, cancellationToken),
-            AbsentDrives = await ListAbsentAsync(key, found),
+            AbsentDrives = [.. awaited.Concat(drained).Distinct().Select(drive => drive.Id.ToString())],
+            NeedsForce = awaited.Count > 0,
         };
         bool reverts = version.LastReadable is not null;
-        if (earlier.Kind == LossKind.Unreachable || FindRefusal(version, found, reverts, isForced: false) is not null)
+        if (earlier.Kind == LossKind.Unreachable || drained.Length > 0 || FindRefusal(version, found, reverts, isForced: false) is not null)
         {
             return version;
         }
@@ -289,7 +292,8 @@ public sealed class LostVersions
     }
 
     // A former holder with a newer value counts too, because it has not been merged yet.
-    private async Task<string[]> ListAbsentAsync(RegisterKey key, LossFinding found)
+    // Drained drives count if a former holder has kept a copy for their salvage.
+    private async Task<List<DriveHandle>> ListAwaitedAsync(RegisterKey key, RegisterValue? lost, DriveHandle[] drained)
     {
         Partition partition = _engine.PartitionOf(key);
         FormerHolders former = new(_engine, partition);
@@ -300,18 +304,19 @@ public sealed class LostVersions
                where member.State != DriveState.Online
                select member.Drive,
             .. await former.FindAwaitedAsync(),
-            .. found.Kind == LossKind.Lost ? FormerHolders.ListDrained(_engine.Placement) : [],
         ];
-        if (found.Value is { } lost)
+        if (lost is not null)
         {
+            var (strays, _) = await former.ReadAsync(key, lost.Slot);
+            absent.AddRange(strays.Exists(stray => stray.Entry.Data.Intersect(lost.Data).Any()) ? drained : []);
             absent.AddRange(
-                from stray in (await former.ReadAsync(key, lost.Slot)).Entries
+                from stray in strays
                 where stray.Entry is { IsCommitted: true, IsRemoved: false }
                     && (stray.Entry.Birth > lost.Birth || (stray.Entry.Ballot > lost.Ballot && stray.Entry.Birth != lost.Birth))
                 select stray.Drive);
         }
 
-        return [.. absent.Distinct().Select(drive => drive.Id.ToString())];
+        return absent;
     }
 
     // The earlier state is the value that the version overwrote, or else the version that would become current.

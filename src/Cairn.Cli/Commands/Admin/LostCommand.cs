@@ -172,7 +172,7 @@ internal static class LostCommand
         if (absent.Length > 0)
         {
             output.WriteLine($"These offline, recovering or drained drives may hold the missing shards: {absent}");
-            output.WriteLine("Wait for them. Only 'cairn salvage' reads a drained drive.");
+            output.WriteLine("Wait for them. Only 'cairn salvage' reads a drained drive. If it is gone, revert or give up the version.");
         }
 
         output.WriteLine("If you have another copy of an object, upload it again instead of changing it here.");
