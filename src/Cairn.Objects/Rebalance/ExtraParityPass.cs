@@ -129,11 +129,16 @@ internal sealed class ExtraParityPass(StoreEngine engine, VersionRequirement req
         async ValueTask RecodeAsync()
         {
             RecodeOutcome outcome = await _recoder.RecodeAsync(version.Key, version.Slot, cancellationToken);
-            if (outcome.Verdict == RecodeVerdict.Unavailable)
+            if (outcome.Verdict == RecodeVerdict.Unavailable && !await HasLostExtraParityAsync(version, cancellationToken))
             {
                 isFinished = false;
                 Problem ??= $"{await engine.Jobs.DescribeAsync(version.Key)} {outcome.Reason ?? "could not be re-encoded"}";
             }
         }
     }
+
+    // The loser of a race with another re-encoding would otherwise report a problem until its backoff ends.
+    private async ValueTask<bool> HasLostExtraParityAsync(RepairTicket version, CancellationToken cancellationToken) =>
+        await engine.Quorum.ReadAsync(version.Key, version.Slot, withInline: false, cancellationToken) is { IsOk: true } read
+        && (read.Value.Slot is not { } value || !_recoder.HasExtraParity(version.Key, value.Body));
 }

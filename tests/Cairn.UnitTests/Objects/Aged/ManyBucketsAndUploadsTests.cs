@@ -22,6 +22,8 @@ public sealed class ManyBucketsAndUploadsTests
             await store.PutPartAsync($"{index}", await store.CreateUploadAsync($"{index}"), 1, [1]);
         }
 
+        // A listing reads each register whose commit is still on its way.
+        await store.SettleAsync();
         await store.ReopenAsync();
         await store.DelayAsync(TimeSpan.FromSeconds(20));
 
