@@ -155,7 +155,7 @@ internal static class IndexRepair
 
         if (parts.OnDamagedKey is { } report)
         {
-            EarlierLosses.ReportKeys(index, report, cancellationToken);
+            EarlierLosses.ReportKeys(index, copy.FindFileSize, report, cancellationToken);
         }
 
         return new IndexRepairResult(losses, copy.Rows, OldIndex: "", EarlierLosses.Read(index));

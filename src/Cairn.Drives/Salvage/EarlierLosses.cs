@@ -2,6 +2,7 @@ using Cairn.Drives.Index;
 using Cairn.Drives.Index.RocksDb;
 using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Salvage;
 
@@ -18,8 +19,9 @@ public sealed record EarlierLosses(IReadOnlyList<IndexRange> Ranges, bool WasRec
         [.. LossRow.Decode(FindLossRow(index)).Select(range => range.Keys)],
         index.Find(IndexFamily.System, SystemRow.IdentityKey) is { } identity && SystemRow.DecodeIdentity(identity).IsRecovering);
 
-    /// <summary>Reports the keys that are flagged as damaged, and those with an entry whose shard has no row.</summary>
-    internal static void ReportKeys(IndexBuilder index, Action<RegisterKey, KeyDamage> report, CancellationToken cancellationToken)
+    /// <summary>Reports the keys that are flagged as damaged, and those with an entry whose shard has no row or no file.</summary>
+    internal static void ReportKeys(
+        IndexBuilder index, Func<DataId, long?> findFileSize, Action<RegisterKey, KeyDamage> report, CancellationToken cancellationToken)
     {
         foreach ((byte[] key, byte[] row) in index.List(IndexFamily.Heads, [], KeyOrder.End))
         {
@@ -45,7 +47,8 @@ public sealed record EarlierLosses(IReadOnlyList<IndexRange> Ranges, bool WasRec
             }
         }
 
-        bool LacksShard(StoredEntry entry) => entry.Value.Data.Any(data => index.Find(IndexFamily.Shards, ShardRow.Key(data)) is null);
+        bool LacksShard(StoredEntry entry) => entry.Value.Data.Any(data =>
+            index.Find(IndexFamily.Shards, ShardRow.Key(data)) is not { } row || (ShardRow.IsOfFile(row) && findFileSize(data) is null));
     }
 
     private static byte[]? FindLossRow(IndexBuilder index) => index.Find(IndexFamily.System, LossRow.Key)

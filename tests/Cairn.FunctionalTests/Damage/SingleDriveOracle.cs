@@ -58,8 +58,8 @@ internal sealed class SingleDriveOracle(Trial trial, FileDamage? damage)
         await using RunningNode repaired = await trial.StartAsync();
         Dictionary<Probe, Outcome> lost = await trial.ReadAsync(repaired, "After the repair", GetWorstAfterRepair); // (3)
 
-        // The command repairs the index, and does not read shard files.
-        bool mayBeUnnoticed = damage?.File.Kind.Role == FileRole.Shard;
+        // The command repairs the index, and only checks that shard files exist.
+        bool mayBeUnnoticed = damage is { File.Kind.Role: FileRole.Shard, Kind: not DamageKind.Delete };
         Assert.True(lost.Count == 0 || isReported || mayBeUnnoticed, $"{lost.Count} reads are not right, but the repair reports no loss.");
 
         await GiveUpAsync(repaired); // (4)
