@@ -17,6 +17,7 @@ internal sealed class SimDisk
     private static readonly Task Never = new TaskCompletionSource().Task;
 
     private TaskCompletionSource _nextIndexBatch = new();
+    private TimeSpan _lastIndexBatch;
     private readonly SimRandom _random;
     private readonly List<SimMount> _mounts = [];
 
@@ -43,6 +44,9 @@ internal sealed class SimDisk
     public TimeSpan? SteadyBatchTime { get; set; }
 
     public long CapacityBytes { get; set; } = Unlimited;
+
+    /// <summary>The time of the last index batch if the disk has since lacked the space for a write, and otherwise null.</summary>
+    public TimeSpan? FrozenSince { get; private set; }
 
     public bool IsPresent { get; private set; } = true;
 
@@ -138,6 +142,7 @@ internal sealed class SimDisk
 
     public void NoteIndexBatch()
     {
+        (_lastIndexBatch, FrozenSince) = (World.Now, null);
         TaskCompletionSource noted = _nextIndexBatch;
         _nextIndexBatch = new TaskCompletionSource();
         noted.SetResult();
@@ -231,6 +236,7 @@ internal sealed class SimDisk
         if (CapacityBytes < Unlimited && FreeBytes < bytes)
         {
             World.Record(Name, "full");
+            FrozenSince = _lastIndexBatch;
             throw new DriveIoException(DriveFault.Full, $"{Name}: no space left.");
         }
     }

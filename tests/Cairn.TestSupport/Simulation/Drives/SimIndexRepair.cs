@@ -128,7 +128,7 @@ internal sealed class SimIndexRepair(SimDisk disk) : IDriveIndex
             {
                 isInGap = true;
                 tables.Apply([new IndexChange(family, row.Key, row.Older, row.Older is null)]);
-                Name(family, row, note);
+                Name(tables, family, row, note);
                 continue;
             }
 
@@ -145,7 +145,7 @@ internal sealed class SimIndexRepair(SimDisk disk) : IDriveIndex
     }
 
     // The real repair learns the names of lost heads from their shards, and those of lost shards from their heads.
-    private static void Name(IndexFamily family, IndexRow row, Action<RegisterKey, KeyDamage> note)
+    private static void Name(SimTables tables, IndexFamily family, IndexRow row, Action<RegisterKey, KeyDamage> note)
     {
         KeyDamage damage = row.Older is null ? KeyDamage.RecordLost : KeyDamage.MayBeOutdated;
         if (family == IndexFamily.Versions)
@@ -156,24 +156,32 @@ internal sealed class SimIndexRepair(SimDisk disk) : IDriveIndex
         {
             note(RegisterKey.FromEncoded(row.Key), damage);
         }
-        else if (family == IndexFamily.Shards && RowSeal.IsIntact(family, row.Key, row.Value))
+        else if (family == IndexFamily.Shards)
         {
-            ShardRow.Decode(row.Key, row.Value).Referrers.ToList().ForEach(referrer => note(referrer.Key, KeyDamage.ShardLost));
+            foreach ((_, ShardReferrer referrer) in ListReferences(tables).Where(used => used.Data == DataId.Read(row.Key)))
+            {
+                note(referrer.Key, KeyDamage.ShardLost);
+            }
         }
     }
 
-    private static void DropLostReferrers(SimTables tables)
+    private static HashSet<(DataId Data, ShardReferrer Referrer)> ListReferences(SimTables tables)
     {
         IEnumerable<(byte[] Register, StoredEntry Entry)> entries = tables.Table(IndexFamily.Heads)
             .SelectMany(row => RegisterHead.Decode(row.Key, row.Value).Entries.Select(entry => (row.Key, entry)))
             .Concat(tables.Table(IndexFamily.Versions)
                 .Select(row => (VersionRow.RegisterOf(row.Key).ToArray(), VersionRow.Decode(row.Key, row.Value))));
-        HashSet<(DataId, ShardReferrer)> used =
+        return
         [
             .. from held in entries
                from data in held.Entry.Value.Data
                select (data, new ShardReferrer(RegisterKey.FromEncoded(held.Register), held.Entry.Slot)),
         ];
+    }
+
+    private static void DropLostReferrers(SimTables tables)
+    {
+        HashSet<(DataId, ShardReferrer)> used = ListReferences(tables);
         foreach (IndexRow row in tables.Table(IndexFamily.Shards))
         {
             ShardRow shard = ShardRow.Decode(row.Key, row.Value);

@@ -116,7 +116,7 @@ internal sealed class Disasters(SimCluster cluster, LedgerClient client, Recover
         List<(SimDisk Disk, SimSnapshot Snapshot, TimeSpan Taken)> snapshots = [];
         for (int unit = 0; unit < count; unit++)
         {
-            snapshots.AddRange(units[unit].Select(disk => (disk, disk.TakeSnapshot(), _world.Now)));
+            snapshots.AddRange(units[unit].Select(disk => (disk, disk.TakeSnapshot(), GetTimeOfState(disk))));
             if (unit == count - 1 || _random.Chance(2.5 / units.Length))
             {
                 Excuse.SnapshotTooRecent.Use();
@@ -131,6 +131,11 @@ internal sealed class Disasters(SimCluster cluster, LedgerClient client, Recover
         if (_random.Chance(0.5))
         {
             KillAll();
+        }
+
+        foreach (SimDisk disk in cluster.Disks.Where(disk => disk.FrozenSince is not null))
+        {
+            _outdated.TryAdd(disk, GetTimeOfState(disk));
         }
 
         foreach ((SimDisk disk, SimSnapshot snapshot, TimeSpan taken) in snapshots)
@@ -152,6 +157,9 @@ internal sealed class Disasters(SimCluster cluster, LedgerClient client, Recover
 
         Rot(chance: 0.5);
     }
+
+    // A disk that can record nothing is no witness of later writes. Its last marks cover those that are MarkDelay older.
+    private TimeSpan GetTimeOfState(SimDisk disk) => disk.FrozenSince - MarkDelay ?? _world.Now;
 
     private async Task DamageAsync()
     {
