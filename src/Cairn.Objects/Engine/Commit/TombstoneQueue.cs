@@ -100,6 +100,12 @@ internal sealed class TombstoneQueue(StoreEngine engine)
                 await PauseAsync(stopping);
                 List<Tombstone> taken = Take();
                 await PauseAsync(stopping);
+                if (taken.Exists(tombstone => engine.Clock.IsAhead(tombstone.Ballot)))
+                {
+                    // A gap in a log is measured in ballots, and these advance at half speed while they are ahead.
+                    await PauseAsync(stopping);
+                }
+
                 if (HoldBack(taken) is { Count: > 0 } due)
                 {
                     await CollectAsync(due);
