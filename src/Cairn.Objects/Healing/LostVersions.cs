@@ -236,7 +236,7 @@ public sealed class LostVersions
             return "The drives that respond hold no earlier state of the key that can be read.";
         }
 
-        if (!isForced && version.NeedsForce)
+        if (!isForced && (version.AwaitsDrives || (version.MayBeSalvaged && !reverts)))
         {
             return "These drives are offline, recovering or drained, and may hold the missing shards: "
                 + string.Join(", ", version.AbsentDrives)
@@ -268,7 +268,7 @@ public sealed class LostVersions
             ? await FindEarlierAsync(key, slot, cancellationToken)
             : new LossFinding(LossKind.Unreachable, null);
         DriveHandle[] drained = found.Kind == LossKind.Lost ? [.. FormerHolders.ListDrained(_engine.Placement)] : [];
-        List<DriveHandle> awaited = await ListAwaitedAsync(key, found.Value, drained);
+        List<DriveHandle> awaited = await ListAwaitedAsync(key, found.Value);
         LostVersion version = new(IdOf(line), await _names.DescribeAsync(key), slot, kind)
         {
             Bucket = key.Space == RegisterSpace.Buckets
@@ -279,7 +279,8 @@ public sealed class LostVersions
             LastReadable = earlier is { Kind: null, Value: { } readable } ? RecordDates.GetCreated(readable) : null,
             IsLocked = found.Value is { } value && await IsLockedAsync(key, value, cancellationToken),
             AbsentDrives = [.. awaited.Concat(drained).Distinct().Select(drive => drive.Id.ToString())],
-            NeedsForce = awaited.Count > 0,
+            AwaitsDrives = awaited.Count > 0,
+            MayBeSalvaged = drained.Length > 0 && await HasShardAsync(found.Value?.Data ?? []),
         };
         bool reverts = version.LastReadable is not null;
         if (earlier.Kind == LossKind.Unreachable || drained.Length > 0 || FindRefusal(version, found, reverts, isForced: false) is not null)
@@ -291,9 +292,23 @@ public sealed class LostVersions
         return version with { Remedy = remedy with { MayReviveData = earlier.Value is not null } };
     }
 
+    private async Task<bool> HasShardAsync(IEnumerable<DataId> pieces)
+    {
+        DriveHandle[] drives = [.. FormerHolders.ListAll(_engine.Placement)];
+        foreach ((DataId piece, DriveHandle drive) in pieces.SelectMany(piece => drives.Select(drive => (piece, drive))))
+        {
+            if (await drive.OpenShardAsync(piece) is { IsOk: true } opened)
+            {
+                await opened.Value.DisposeAsync();
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     // A former holder with a newer value counts too, because it has not been merged yet.
-    // Drained drives count if a former holder has kept a copy for their salvage.
-    private async Task<List<DriveHandle>> ListAwaitedAsync(RegisterKey key, RegisterValue? lost, DriveHandle[] drained)
+    private async Task<List<DriveHandle>> ListAwaitedAsync(RegisterKey key, RegisterValue? lost)
     {
         Partition partition = _engine.PartitionOf(key);
         FormerHolders former = new(_engine, partition);
@@ -307,10 +322,8 @@ public sealed class LostVersions
         ];
         if (lost is not null)
         {
-            var (strays, _) = await former.ReadAsync(key, lost.Slot);
-            absent.AddRange(strays.Exists(stray => stray.Entry.Data.Intersect(lost.Data).Any()) ? drained : []);
             absent.AddRange(
-                from stray in strays
+                from stray in (await former.ReadAsync(key, lost.Slot)).Entries
                 where stray.Entry is { IsCommitted: true, IsRemoved: false }
                     && (stray.Entry.Birth > lost.Birth || (stray.Entry.Ballot > lost.Ballot && stray.Entry.Birth != lost.Birth))
                 select stray.Drive);

@@ -197,7 +197,7 @@ public sealed class RestoredAfterMoveTests
         Assert.True(new ShardCensus(_cluster.Disks).CanDecode(content));
 
         Assert.Null(await GiveUpAsync(isForced: true));
-        await AwaitAsync(() => _former[1].Tables.Table(IndexFamily.Shards).IsEmpty);
+        await AwaitAsync(() => _cluster.Disks.Except([_former[0]]).All(disk => disk.Tables.Table(IndexFamily.Shards).IsEmpty));
 
         Task<string?> GiveUpAsync(bool isForced) =>
             _cluster.Nodes[0].CallAsync(store => store.Lost.GiveUpAsync(lost.Id, isForced, default));
