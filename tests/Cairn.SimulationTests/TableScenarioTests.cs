@@ -89,6 +89,28 @@ public sealed class TableScenarioTests
         Assert.Single(await node.ReadAllAsync());
     });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_separate_node_moves_the_history_back_only_if_the_store_has_gone_back_too(bool isCorrection) => _world.Run(async () =>
+    {
+        SimTableNode node = Start("node");
+        _world.Root.Time.Skew = node.Process.Time.Skew = TimeSpan.FromDays(30);
+        long before = await CommitAsync("before");
+
+        node.Process.Time.Skew = TimeSpan.Zero;
+        _world.Root.Time.Skew = isCorrection ? TimeSpan.Zero : _world.Root.Time.Skew;
+        await _world.DelayAsync(TimeSpan.FromMinutes(1));
+        Assert.Equal(isCorrection, await CommitAsync("after") < before);
+
+        async Task<long> CommitAsync(string row)
+        {
+            await WriteAsync(node, row);
+            await node.RunAsync(tables => tables.FoldAsync("t", default));
+            return (await ReadStateAsync()).Metadata.History[^1].TimeMs;
+        }
+    });
+
     [Fact]
     public void A_write_after_a_drop_at_another_node_goes_to_the_new_table() => _world.Run(async () =>
     {

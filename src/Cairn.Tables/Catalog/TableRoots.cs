@@ -1,5 +1,6 @@
 using Cairn.Primitives.Scheduling;
 using Cairn.Tables.Iceberg;
+using Cairn.Tables.Nodes;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Catalog;
@@ -35,6 +36,9 @@ internal class TableRoots(TableEnvironment parts)
 
     // Each table has its own lock, because a commit may run a query. Evicting a lock only lets two commits race.
     private readonly LruCache<AsyncLock> _locks = new(LockCacheBytes);
+
+    /// <summary>Compares the clock of this node with the store's. It is null where tables are only read.</summary>
+    public NodeRegistry? Nodes { get; init; }
 
     /// <summary>The outline that this node saw last, however old it is.</summary>
     public TableOutline? FindCached(string id) => _outlines.Find(id);
@@ -96,7 +100,7 @@ internal class TableRoots(TableEnvironment parts)
     public MetadataEdit Begin(string id) =>
         new(id, AddressOf(StoreKeys.FolderOf(id).TrimEnd('/')), parts.Time.GetUtcNow());
 
-    public MetadataEdit Edit(TableState state) => new(state.Metadata, parts.Time);
+    public MetadataEdit Edit(TableState state) => new(state.Metadata, parts.Time, Nodes is { MayBeBehind: true });
 
     public string AddressOf(string key) => $"s3://{parts.Store.Bucket}/{key}";
 

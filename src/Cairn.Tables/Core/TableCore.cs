@@ -23,10 +23,10 @@ internal sealed class TableCore
     public TableCore(TableServiceParts parts)
     {
         Parts = parts;
-        Roots = new TableRoots(parts);
+        Nodes = new NodeRegistry(parts);
+        Roots = new TableRoots(parts) { Nodes = Nodes };
         Names = new TableNames(parts, Roots);
         Namespaces = new TableNamespaces(parts, Names);
-        Nodes = new NodeRegistry(parts);
         Inventories = new InventoryFiles(parts);
         Log = new LogReader(parts.Store, Names, Roots, parts.Memory);
         Snapshots = new SnapshotReader(parts.Store, parts.Memory);
@@ -44,7 +44,7 @@ internal sealed class TableCore
     {
         Drafts = drafts;
         Parts = shared.Parts with { Store = new ReadOnlyStore(shared.Store) };
-        Roots = new DraftRoots(Parts, shared.Roots, drafts);
+        Roots = new DraftRoots(Parts, shared.Roots, drafts) { Nodes = shared.Nodes };
         Names = new DraftNames(Parts, Roots, shared.Names, drafts);
         Namespaces = new TableNamespaces(Parts, Names);
         Log = shared.Log.ForSession(Names, Roots, drafts);

@@ -21,13 +21,17 @@ internal sealed class MetadataEdit
     private readonly JsonObject _root;
     private readonly long _nowMs;
 
-    public MetadataEdit(TableMetadata from, TimeProvider time)
+    /// <param name="from">The present metadata.</param>
+    /// <param name="time">The clock of this node.</param>
+    /// <param name="mayBeBehind">Whether that clock may be behind the store's. It then moves no history back.</param>
+    public MetadataEdit(TableMetadata from, TimeProvider time, bool mayBeBehind = false)
     {
         DateTimeOffset now = time.GetUtcNow();
         _root = JsonNode.Parse(from.Json)!.AsObject();
         long updatedMs = Math.Clamp((long)_root["last-updated-ms"]!, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds());
         DateTimeOffset updated = DateTimeOffset.FromUnixTimeMilliseconds(updatedMs);
-        if (updated.IsAheadOf(now, MaxSkew)
+        if (!mayBeBehind
+            && updated.IsAheadOf(now, MaxSkew)
             && (updated - now > RecordedTime.MaxGap || !IsWithinHistory(from, now))
             && time.FindFormerTime() is null)
         {

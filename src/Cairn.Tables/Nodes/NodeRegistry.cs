@@ -43,6 +43,9 @@ internal sealed class NodeRegistry(TableEnvironment parts)
     /// <summary>Whether every running node responds to questions. If so, none is a separate process or an older release.</summary>
     public bool CanAskAll => _canAskAll;
 
+    /// <summary>Whether this is a separate process whose clock is behind the store's, or has not been compared with it yet.</summary>
+    public bool MayBeBehind => parts.Time is not NodeClock && (_announced is null || Deviation < -MaxDeviation);
+
     /// <summary>Whether this node may delete by age. It may not while its clock and the store's disagree.</summary>
     /// <exception cref="TableException">Unavailable: they do.</exception>
     public bool MayMaintain() => IsInUse && (Deviation.Duration() < MaxDeviation ? true : throw new TableException(
