@@ -50,6 +50,8 @@ internal static class HttpArea
         new CostRow("multipart-put", new NodeLoad("put", 64 << 20, Clients: 8, Objects: 24) { PartBytes = 16 << 20 }),
         new WarmCostRow("warm-put", "put"),
         new WarmCostRow("warm-get", "get"),
+        new WarmCostRow("warm-large-put", "put", IsLarge: true),
+        new WarmCostRow("warm-large-get", "get", IsLarge: true),
         Startup,
     ];
 
