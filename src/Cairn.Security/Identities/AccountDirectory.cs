@@ -16,7 +16,7 @@ namespace Cairn.Security.Identities;
 public sealed class AccountDirectory(DocumentCatalog documents, Func<Account, IdentityStore> open)
 {
     /// <summary>Begins the names of the accounts' documents; the id follows.</summary>
-    internal const string Folder = "identities/";
+    internal const string Folder = IdentityStore.DocumentName + "/";
 
     /// <summary>Accounts in use at a time. With more, the memory starts empty again, which costs a read for each.</summary>
     private const int MostKept = 10_000;
@@ -52,6 +52,10 @@ public sealed class AccountDirectory(DocumentCatalog documents, Func<Account, Id
         }
     }
 
+    /// <summary>Returns the account whose identities a document holds.</summary>
+    internal static Account OwnerOf(Document document) =>
+        document.Name == IdentityStore.DocumentName ? Account.Store : Account.Of(document.Name[Folder.Length..]);
+
     /// <summary>All accounts are read again when they are needed.</summary>
     internal void Forget() => _kept.Clear();
 
@@ -86,7 +90,7 @@ public sealed class AccountDirectory(DocumentCatalog documents, Func<Account, Id
         ObjectResult<DocumentPage> page = await documents.ListAsync(
             Folder, after.Length == 0 ? "" : Folder + after, PageSize, cancellationToken);
         return page.IsOk
-            ? ([.. page.Value.Documents.Select(document => (Account.Of(document.Name[Folder.Length..]), document))],
+            ? ([.. page.Value.Documents.Select(document => (OwnerOf(document), document))],
                 page.Value.Next?[Folder.Length..])
             : null;
     }

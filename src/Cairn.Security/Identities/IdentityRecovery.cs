@@ -8,7 +8,7 @@ namespace Cairn.Security.Identities;
 public static class IdentityRecovery
 {
     public static bool IsIdentityDocument(string name) =>
-        name == "identities" || name.StartsWith(AccountDirectory.Folder, StringComparison.Ordinal);
+        name == IdentityStore.DocumentName || name.StartsWith(AccountDirectory.Folder, StringComparison.Ordinal);
 
     /// <summary>Whether the document has access keys whose secrets the keyring's passwords cannot decrypt.</summary>
     public static async Task<bool> IsLockedAsync(ReadOnlyMemory<byte> document, StoreKeyring keyring, CancellationToken stop) =>

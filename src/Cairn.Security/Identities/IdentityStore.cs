@@ -31,6 +31,9 @@ namespace Cairn.Security.Identities;
 public sealed class IdentityStore(
     DocumentCatalog documents, StoreEnvironment environment, StoreKeyring keyring, string rootAccessKey)
 {
+    /// <summary>The document of the store's own account. The names of the other accounts' documents begin with it.</summary>
+    internal const string DocumentName = "identities";
+
     /// <summary>Changes of one node wait for each other, so only other nodes can be in the way.</summary>
     private const int MostAttempts = 30;
 
@@ -44,7 +47,7 @@ public sealed class IdentityStore(
 
     private static readonly TimeSpan RenewalPause = TimeSpan.FromSeconds(5);
 
-    private static readonly IdentityProblem SecretsLocked = new(
+    internal static readonly IdentityProblem SecretsLocked = new(
         IdentityError.SecretsLocked,
         "Only root can sign in on this node: the users' secret keys are encrypted with a different root password. Start this node with "
         + "that password in CAIRN_ROOT_PASSWORD_OLD, in addition to the current password.");
@@ -63,7 +66,7 @@ public sealed class IdentityStore(
     private readonly AsyncLock _changing = new();
     private readonly CredentialEras _eras = new(documents, environment.Time);
     private volatile SignInSettings _settings = new() { RootAccessKey = rootAccessKey };
-    private string _documentName = "identities";
+    private string _documentName = DocumentName;
     private AccountDirectory? _accounts;
     private IdentityDirectory? _current;
     private int _failures;

@@ -247,7 +247,14 @@ internal sealed class Node : IAsyncDisposable
     {
         ApiEndpoint api = new(parts);
         api.Telemetry.Start(model.Otlp);
-        parts.Store.Jobs.Start(CredentialEras.Name, parts.Credentials.Identities!.Eras.StepAsync);
+        IdentityStore identities = parts.Credentials.Identities!;
+        FutureKeys futureKeys = new(parts.Store.Documents, identities, parts.Time);
+        parts.Store.Jobs.Start(CredentialEras.Name, async stopping =>
+        {
+            TimeSpan? pause = await identities.Eras.StepAsync(stopping);
+            await futureKeys.RemoveAsync(stopping);
+            return pause;
+        });
         OwnApi ownApi = new(api, parts);
         parts.Serving.Startup = model.ClosedReason is { } reason ? new(reason, RefusesClients: true) : null;
         StartupWork startup = new(parts.Serving);

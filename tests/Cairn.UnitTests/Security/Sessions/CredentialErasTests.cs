@@ -40,6 +40,28 @@ public sealed class CredentialErasTests
         await node.ExpectAsync(works: true, await node.IssueAsync("alice"));
     });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Derived_keys_from_a_clock_that_was_ahead_are_removed(bool restarts) => Run(async node =>
+    {
+        Credential before = await node.AddKeyAsync(new Credential("alice", ChainNode.Secret), isLink: true);
+        FutureKeys job = NewJob();
+        await job.RemoveAsync(default);
+        node.Store.SkipTime(Year);
+        await node.ChangeAsync(edit => ChainNode.AddUser(edit, "bob"));
+        Credential[] ahead = [.. (await node.DeriveAsync("alice")).Where(keys => keys.SessionToken is null)];
+        await job.RemoveAsync(default);
+        await node.ExpectAsync(works: true, ahead);
+
+        node.Store.SkipTime(-Year);
+        await (restarts ? NewJob() : job).RemoveAsync(default);
+        await node.ExpectAsync(works: false, ahead);
+        await node.ExpectAsync(works: true, before, new Credential("bob", ChainNode.Secret));
+
+        FutureKeys NewJob() => new(node.Store.Store.Documents, node.Identities, node.Store.Environment.Time);
+    });
+
     [Fact]
     public void A_node_that_cannot_read_the_record_asks_the_client_to_try_again() => Run(async node =>
     {
