@@ -270,6 +270,9 @@ internal sealed class ClusterRun
 
         await BecomeWholeAsync("after an orderly stop");
         await _world.DelayAsync(TimeSpan.FromSeconds(30));
+
+        // A re-encoding may be writing files at this instant. Unlike orphans, they get their rows at once.
+        await _cluster.TryAwaitAsync(() => _cluster.Disks.All(disk => SimDrive.FindOrphan(disk) is null), TimeSpan.FromSeconds(1));
         foreach (SimDisk disk in _cluster.Disks)
         {
             if (SimDrive.FindOrphan(disk) is { } orphan)
