@@ -180,10 +180,7 @@ public sealed class RestoredAfterMoveTests
         Content content = await PutAsync(0, FileSize);
         SimSnapshot[] strays = TakeSnapshots(_former[..2]);
         await MoveAsync();
-        string drained = _cluster.Nodes[0].Bays[_cluster.Nodes[0].Disks.IndexOf(_former[0])].Id.ToString();
-        await ChangeAsync(new LayoutWish { Drained = [drained] });
-        await AwaitAsync(() => _cluster.Nodes[0].Layout!.Drives.Any(drive => drive.Duty == LayoutDuty.Left));
-        await AwaitAsync(new ClusterLayout(_cluster).IsAtRest);
+        string drained = (await DrainAsync()).ToString();
         KillAll();
         LoseShards(_present);
         await RestartAsync(strays);
@@ -201,6 +198,20 @@ public sealed class RestoredAfterMoveTests
 
         Task<string?> GiveUpAsync(bool isForced) =>
             _cluster.Nodes[0].CallAsync(store => store.Lost.GiveUpAsync(lost.Id, isForced, default));
+    });
+
+    [Fact]
+    public void Lost_range_of_a_drained_drive_does_not_affect_the_verdict() => Run(async () =>
+    {
+        await PutAsync(0, FileSize);
+        DriveId drained = await DrainAsync();
+        KillAll();
+        await SimIndexRepair.LoseBlockAsync(_former[0], drained, new IndexRange(IndexFamily.Heads, default, new byte[] { 0xff }), []);
+        await RestartAsync();
+        await _world.DelayAsync(TimeSpan.FromSeconds(30));
+
+        Assert.True((await _cluster.Nodes[0].ReadSafetyAsync()).IsComplete);
+        Assert.Empty(await ListLostAsync());
     });
 
     private void Run(Func<Task> steps) => _world.Run(async () =>
@@ -246,6 +257,15 @@ public sealed class RestoredAfterMoveTests
     {
         LayoutAnswer answer = await _cluster.Nodes[0].AdministerAsync(administration => administration.ApplyAsync(wish, null, default));
         Assert.Equal(LayoutOutcome.Done, answer.Outcome);
+    }
+
+    private async Task<DriveId> DrainAsync()
+    {
+        DriveId drained = _cluster.Nodes[0].Bays[_cluster.Nodes[0].Disks.IndexOf(_former[0])].Id;
+        await ChangeAsync(new LayoutWish { Drained = [drained.ToString()] });
+        await AwaitAsync(() => _cluster.Nodes[0].Layout!.Drives.Any(drive => drive.Duty == LayoutDuty.Left));
+        await AwaitAsync(new ClusterLayout(_cluster).IsAtRest);
+        return drained;
     }
 
     private async Task MoveAsync()

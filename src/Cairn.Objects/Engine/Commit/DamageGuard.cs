@@ -20,8 +20,9 @@ internal sealed class DamageGuard(StoreEngine engine)
     private IReadOnlyList<DriveBay> _bays = [];
     private volatile LocalDrive? _damaged;
 
-    /// <summary>The drives of this node.</summary>
-    public IReadOnlyList<DriveBay> Bays => _bays;
+    /// <summary>The drives of this node, except the drained ones, whose damage is never repaired and affects no request.</summary>
+    public IEnumerable<DriveBay> Bays =>
+        _bays.Where(bay => !engine.Layout.Drives.Any(drive => drive.Id == bay.Id && drive.Duty == LayoutDuty.Left));
 
     /// <summary>The only drive of the store if it has lost ranges, and otherwise null.</summary>
     /// <remarks>A drive that has been closed stays here until it is open again, and then fails every check.</remarks>

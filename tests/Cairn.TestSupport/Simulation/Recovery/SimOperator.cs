@@ -80,6 +80,7 @@ internal sealed class SimOperator(SimCluster cluster, LedgerClient client, Outco
 
         IReadOnlyList<LostVersion> losses = await ListLossesAsync(node);
         StoreSafety safety = await node.ReadSafetyAsync();
+        _world.Record("operator", "sees", $"complete {safety.IsComplete}, healing {safety.IsHealing}, losses", losses.Count);
         if (losses.Count == 0)
         {
             return safety.IsComplete;
@@ -89,7 +90,7 @@ internal sealed class SimOperator(SimCluster cluster, LedgerClient client, Outco
         return needsCheck
             && !safety.IsCatchingUp
             && losses.All(lost => lost.Remedy is not null || IsLeftToSalvage(lost, node))
-            && cluster.Nodes.SelectMany(each => each.Bays).All(bay => bay.FindPending(TimeSpan.Zero).Count == 0);
+            && cluster.Nodes.SelectMany(each => each.Bays).All(bay => bay.FindPending(TimeSpan.Zero).Count == 0 || HasLeft(bay, node));
     }
 
     // The store advises no command while drained drives may hold the missing shards.
@@ -106,10 +107,12 @@ internal sealed class SimOperator(SimCluster cluster, LedgerClient client, Outco
             () => cluster.Nodes.All(each => each.Store?.Healing.GetCheck() is { IsRunning: false }), CheckTimeout);
     }
 
+    private bool IsCalm() => cluster.Nodes.All(node => node.Layout is { IsChanging: false } && node.Bays.All(bay =>
+        bay is { State: DriveState.Online, IsIndexDamaged: false, Drive.Marks.IsAccepted: false } || HasLeft(bay, node)));
+
     // A drive that has left the layout is of no concern to the store.
-    private bool IsCalm() => cluster.Nodes.All(node => node.Layout is { IsChanging: false } layout && node.Bays.All(bay =>
-        bay is { State: DriveState.Online, IsIndexDamaged: false, Drive.Marks.IsAccepted: false }
-        || layout.Drives.Any(drive => drive.Id == bay.Id && drive.Duty == LayoutDuty.Left)));
+    private static bool HasLeft(DriveBay bay, SimNode node) =>
+        node.LastLayout!.Drives.Any(drive => drive.Id == bay.Id && drive.Duty == LayoutDuty.Left);
 
     private async Task<List<Offer>> ReadOffersAsync()
     {
