@@ -168,6 +168,10 @@ internal sealed class Excuse
         maxPerRun: 8, maxMean: 0.05,
         "A commit does not read its value, so it drops the previous one even if the new shards have just rotted.");
 
+    public static Excuse OverwrittenOnDrainedDrive { get; } = Add(
+        maxPerRun: 200, maxMean: 1,
+        "An overwritten value is kept for a revert only if the drives in service can read it, which excludes drained ones.");
+
     // Situations that a workload avoids.
 
     public static Excuse LossExceedsBudget { get; } = Add(

@@ -70,7 +70,9 @@ internal sealed class Disasters(SimCluster cluster, LedgerClient client, Recover
         Task[] writes = [.. client.Keys.Select(key => client.TryPutAsync(_random.Pick([nodes[0], .. nodes]), key))];
         TimeSpan began = _world.Now;
         await _random.Pick(writes);
-        bool hasStalled = _world.Now - began >= SpareShards.Patience;
+
+        // A coordinator also stops waiting for a node whose probe has failed, which can happen before its patience ends.
+        bool hasStalled = _world.Now - began >= SpareShards.Patience / 2;
         SimDisk[] lost = [.. Shuffle(cluster.Disks).Take(claim.Drives)];
         if (claim.Nodes > 0 && _random.Chance(0.75))
         {

@@ -4,6 +4,7 @@ using Cairn.Objects.Listing;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Simulation.Clusters;
+using Cairn.TestSupport.Simulation.Disks;
 using Cairn.TestSupport.Simulation.Stores;
 
 namespace Cairn.TestSupport.Simulation.Recovery;
@@ -58,7 +59,14 @@ internal sealed class RecoveryOracle(SimCluster cluster, LedgerClient client)
         {
             if (!slot.Writes.Skip(slot.Survivor).Any(write => write.Content is null || census.CanDecode(write.Content)))
             {
-                string kind = slot.Survivor < FindAcknowledged(slot) ? "the last readable state" : "a version";
+                bool isOverwritten = slot.Survivor < FindAcknowledged(slot);
+                IEnumerable<SimDisk> drainedHolders = ListDrained().Except(census.FindDisksWithout(slot.Writes[slot.Survivor].Content!));
+                if (Excuse.OverwrittenOnDrainedDrive.UseIf(isOverwritten && drainedHolders.Any()))
+                {
+                    continue;
+                }
+
+                string kind = isOverwritten ? "the last readable state" : "a version";
                 throw _world.Fail($"Destroyed: {kind} had k intact shards after the faults. {Describe(slot, census)}");
             }
         }
@@ -98,10 +106,7 @@ internal sealed class RecoveryOracle(SimCluster cluster, LedgerClient client)
         ShardCensus census = new(cluster.Disks);
 
         // Only a salvage reads a drained drive. CheckShards demands that the shards for it are kept.
-        ShardCensus inService = new(cluster.Disks.Except(
-            from drive in node.LastLayout!.Drives
-            where drive.Duty == LayoutDuty.Left
-            select cluster.Nodes[cluster.NumberOf(drive.Node)].FindDisk(drive.Id)!));
+        ShardCensus inService = new(cluster.Disks.Except(ListDrained()));
         IReadOnlyList<ObjectDescription> listed = await ListAsync(node, "at the end");
         foreach (LedgerSlot slot in client.Slots)
         {
@@ -125,6 +130,11 @@ internal sealed class RecoveryOracle(SimCluster cluster, LedgerClient client)
             }
         }
     }
+
+    private IEnumerable<SimDisk> ListDrained() => cluster.Nodes.Select(node => node.LastLayout).MaxBy(layout => layout?.Epoch)!.Drives
+        .Where(drive => drive.Duty == LayoutDuty.Left)
+        .Select(drive => cluster.Nodes[cluster.NumberOf(drive.Node)].FindDisk(drive.Id))
+        .OfType<SimDisk>();
 
     private async Task<int?> ReadAsync(SimNode node, LedgerSlot slot)
     {
