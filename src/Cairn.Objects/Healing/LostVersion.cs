@@ -33,8 +33,5 @@ public sealed record LostVersion(string Id, string Name, VersionId Version, Loss
     public Remedy? Remedy { get; init; }
 
     /// <summary>Whether the store still counts on one of the absent drives.</summary>
-    internal bool AwaitsDrives { get; init; }
-
-    /// <summary>Whether the store has a shard that a salvage could use together with those on drained drives.</summary>
-    internal bool MayBeSalvaged { get; init; }
+    internal bool NeedsForce { get; init; }
 }

@@ -148,7 +148,10 @@ public sealed class LostVersions
             return "Without this record, all objects of the bucket would be lost. Run the release that wrote it.";
         }
 
-        if (FindRefusal(await DescribeAsync(line, found, cancellationToken), found, reverts, isForced) is { } refusal)
+        // A salvage could use the remaining shards together with those on drained drives.
+        LostVersion version = await DescribeAsync(line, found, cancellationToken);
+        bool mayBeSalvaged = !reverts && !isForced && version.AbsentDrives.Count > 0 && await HasShardAsync(found.Value?.Data ?? []);
+        if (FindRefusal(version with { NeedsForce = version.NeedsForce || mayBeSalvaged }, found, reverts, isForced) is { } refusal)
         {
             return refusal;
         }
@@ -236,7 +239,7 @@ public sealed class LostVersions
             return "The drives that respond hold no earlier state of the key that can be read.";
         }
 
-        if (!isForced && (version.AwaitsDrives || (version.MayBeSalvaged && !reverts)))
+        if (!isForced && version.NeedsForce)
         {
             return "These drives are offline, recovering or drained, and may hold the missing shards: "
                 + string.Join(", ", version.AbsentDrives)
@@ -279,8 +282,7 @@ public sealed class LostVersions
             LastReadable = earlier is { Kind: null, Value: { } readable } ? RecordDates.GetCreated(readable) : null,
             IsLocked = found.Value is { } value && await IsLockedAsync(key, value, cancellationToken),
             AbsentDrives = [.. awaited.Concat(drained).Distinct().Select(drive => drive.Id.ToString())],
-            AwaitsDrives = awaited.Count > 0,
-            MayBeSalvaged = drained.Length > 0 && await HasShardAsync(found.Value?.Data ?? []),
+            NeedsForce = awaited.Count > 0,
         };
         bool reverts = version.LastReadable is not null;
         if (earlier.Kind == LossKind.Unreachable || drained.Length > 0 || FindRefusal(version, found, reverts, isForced: false) is not null)

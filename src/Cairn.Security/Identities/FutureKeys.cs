@@ -1,4 +1,3 @@
-using Cairn.Objects;
 using Cairn.Objects.Documents;
 using Cairn.Primitives.Clocks;
 using Cairn.Security.Identities.Records;
@@ -16,33 +15,47 @@ public sealed class FutureKeys(DocumentCatalog documents, IdentityStore identiti
     private const int PageSize = 20;
 
     private (DateTimeOffset Time, long Timestamp)? _checked;
+    private bool _awaitsClock;
 
     /// <summary>Searches all accounts after the start and after each step back of the clock. Other calls do no I/O.</summary>
     /// <exception cref="IOException">The identities cannot be read or changed. The next call tries again.</exception>
     public async ValueTask RemoveAsync(CancellationToken cancellationToken)
     {
         (DateTimeOffset now, long timestamp) = (time.GetUtcNow(), time.GetTimestamp());
-        if (time is NodeClock { IsConfirmed: false })
+        if (time is NodeClock { IsConfirmed: false } or NodeClock { AwaitsRecord: true } || (_awaitsClock && MayBeBehind()))
         {
             return;
         }
 
-        if (_checked is not { } last || (last.Time + time.GetElapsedTime(last.Timestamp, timestamp)).IsAheadOf(now))
+        bool isDue = _checked is not { } last || (last.Time + time.GetElapsedTime(last.Timestamp, timestamp)).IsAheadOf(now);
+        _awaitsClock = isDue && !await TrySearchAsync(cancellationToken);
+        _checked = _awaitsClock ? null : (now, timestamp);
+    }
+
+    /// <returns>False if keys are dated in the future, but it may be the present clock that is wrong.</returns>
+    private async Task<bool> TrySearchAsync(CancellationToken cancellationToken)
+    {
+        for (string? after = ""; after is not null;)
         {
-            for (string? after = ""; after is not null;)
+            DocumentPage page = (await documents.ListAsync(IdentityStore.DocumentName, after, PageSize, cancellationToken)).Demand();
+            foreach (Document document in page.Documents.Where(HasFutureKeys))
             {
-                DocumentPage page = (await documents.ListAsync(IdentityStore.DocumentName, after, PageSize, cancellationToken)).Demand();
-                foreach (Document document in page.Documents.Where(HasFutureKeys))
+                if (MayBeBehind())
                 {
-                    await RemoveFromAsync(identities.Of(AccountDirectory.OwnerOf(document)), cancellationToken);
+                    return false;
                 }
 
-                after = page.Next;
+                await RemoveFromAsync(identities.Of(AccountDirectory.OwnerOf(document)), cancellationToken);
             }
+
+            after = page.Next;
         }
 
-        _checked = (now, timestamp);
+        return true;
     }
+
+    // The verdict then asks the operator to correct the clock, or to confirm it.
+    private bool MayBeBehind() => time.FindFormerTime() is not null;
 
     private static string[] Find(IdentityState state, DateTimeOffset now) =>
     [

@@ -1,8 +1,10 @@
 using Cairn.Objects.Documents;
+using Cairn.Primitives.Clocks;
 using Cairn.Security.Eras;
 using Cairn.Security.Identities;
 using Cairn.TestSupport.Simulation;
 using Cairn.UnitTests.Objects.Store;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Cairn.UnitTests.Security.Sessions;
@@ -60,6 +62,26 @@ public sealed class CredentialErasTests
         await node.ExpectAsync(works: true, before, new Credential("bob", ChainNode.Secret));
 
         FutureKeys NewJob() => new(node.Store.Store.Documents, node.Identities, node.Store.Environment.Time);
+    });
+
+    [Fact]
+    public void A_clock_that_is_behind_the_floor_removes_no_link_until_it_is_confirmed() => Run(async node =>
+    {
+        node.Store.SkipTime(Year);
+        RecordedTime record = new(node.Identities.Now);
+        Credential link = await node.AddKeyAsync(new Credential("alice", ChainNode.Secret), isLink: true);
+        node.Store.SkipTime(-Year);
+        NodeClock clock = new(node.Store.Environment.Time, hasOthers: false, NullLogger.Instance);
+        clock.CompareWithRecord(record);
+        FutureKeys job = new(node.Store.Store.Documents, node.Identities, clock);
+
+        await job.RemoveAsync(default);
+        await node.ExpectAsync(works: true, link);
+        Assert.NotNull(clock.OverrulingFloor);
+
+        clock.CompareWithRecord(new RecordedTime(node.Identities.Now) { Confirmed = node.Identities.Now });
+        await job.RemoveAsync(default);
+        await node.ExpectAsync(works: false, link);
     });
 
     [Fact]
