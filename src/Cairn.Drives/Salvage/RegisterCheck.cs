@@ -70,6 +70,13 @@ internal sealed class RegisterCheck(IndexCopy copy, ShardCopy shards)
     private void Check(RegisterKey key, RegisterHead head, RowDoubt doubt)
     {
         (long count, Ballot nullBirth) = CheckVersions(key, doubt == RowDoubt.None ? head : null);
+        if (doubt == RowDoubt.Possible && count == 0 && head is { IsEmpty: true, IsDamaged: false })
+        {
+            // A mere promise, as of a failed conditional write, does not show that the key has ever existed.
+            copy.Index.Delete(IndexFamily.Heads, key.Encoded);
+            return;
+        }
+
         bool hasAllVersions = !copy.MayLackVersions(key);
         if (doubt != RowDoubt.None
             && (copy.Index.Find(IndexFamily.Heads, key.Encoded.Span) is null

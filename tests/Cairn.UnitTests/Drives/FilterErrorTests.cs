@@ -61,6 +61,25 @@ public sealed class FilterErrorTests : IAsyncDisposable
         Assert.Equal(isOfOlderRelease, unknown.Count > Changes);
     }
 
+    [Fact]
+    public async Task A_key_that_has_only_a_promise_is_unknown_but_not_named()
+    {
+        await _drive.ReopenAsync();
+        await _drive.PrepareAsync(KeyOf(1), _drive.NextBallot());
+        await _drive.StopAsync();
+        await _drive.ReopenAsync();
+        await Task.WhenAll(PutAsync(0, isVersion: false), PutAsync(2, isVersion: false));
+        await _drive.StopAsync();
+        File.Delete(FindNewestHeads().Path);
+
+        HashSet<RegisterKey> named = [];
+        await DriveRepair.RunAsync(_drive.Folder, [], (key, _) => named.Add(key), static _ => { }, Token);
+
+        Assert.Equal([KeyOf(0), KeyOf(2)], named);
+        await _drive.ReopenAsync();
+        Assert.True(await Expect.Ok(((DriveBay)_drive.Drive).Drive!.IsUnknownAsync(KeyOf(1), slot: null, isChange: false)));
+    }
+
     public ValueTask DisposeAsync() => _drive.DisposeAsync();
 
     private static RegisterKey KeyOf(int number) => DriveFixture.Key($"k{number:D4}");
@@ -103,11 +122,16 @@ public sealed class FilterErrorTests : IAsyncDisposable
         await Expect.Ok(_drive.Drive.ForgetAsync(key, removal.Slot, removal.Ballot, Token));
     }
 
-    private async Task DamageNewestHeadsAsync()
+    private (TableFile Table, string Path) FindNewestHeads()
     {
         string index = Path.Combine(_drive.Folder, "index");
         TableFile table = TableInventory.Read(index).Tables.Where(table => table.Family == IndexFamily.Heads).MaxBy(table => table.Number)!;
-        string path = Path.Combine(index, TableFile.NameOf(table.Number));
+        return (table, Path.Combine(index, TableFile.NameOf(table.Number)));
+    }
+
+    private async Task DamageNewestHeadsAsync()
+    {
+        (TableFile table, string path) = FindNewestHeads();
         byte[] bytes = await File.ReadAllBytesAsync(path, Token);
         bytes.AsSpan(0, (int)TableProperties.TryRead(path, table.Length)!.Filter!.Value.Offset).Fill(1);
         await File.WriteAllBytesAsync(path, bytes, Token);
