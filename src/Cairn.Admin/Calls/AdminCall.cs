@@ -7,7 +7,6 @@ using Cairn.Http.Targets;
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Versions;
-using Cairn.Primitives.Ids;
 using Cairn.S3.Requests;
 using Cairn.S3.Settings;
 using Cairn.Security;
@@ -119,10 +118,10 @@ public sealed class AdminCall(S3Call request, AdminServices services, string act
     /// <exception cref="S3Exception">
     /// The caller lacks the permission, the policy cannot be read at the moment, or the bucket does not exist.
     /// </exception>
-    public async ValueTask<BucketRef> DemandAsync(string bucket, string key, VersionId? version, string wanted)
+    public async ValueTask<BucketRef> DemandAsync(string bucket, string key, string? version, string wanted)
     {
         request.OtherBucket = (bucket, await BucketLookup.LoadAsync(request, bucket));
-        if (request.AuthorizeOther(wanted, bucket, key, version?.ToString()) is { } denied)
+        if (request.AuthorizeOther(wanted, bucket, key, version) is { } denied)
         {
             throw new S3Exception(denied);
         }

@@ -7,8 +7,8 @@ using Cairn.Objects;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Codecs;
-using Cairn.Primitives.Ids;
 using Cairn.Primitives.SigV4;
+using Cairn.S3.Requests;
 using Cairn.Security;
 using Cairn.Security.Identities;
 using Cairn.Security.Identities.Changes;
@@ -53,16 +53,15 @@ internal static class ShareOperations
                 "Roles and users from an identity provider cannot create share links. Ask a local user.");
         }
 
-        SharePolicy policy = new(request.Bucket, request.Key, request.Version);
-        VersionId version = default;
-        if (policy.Version is not null && !VersionId.TryParse(policy.Version, out version))
+        SharePolicy policy = new(request.Bucket, request.Key, VersionName.Normalize(request.Version));
+        if (request.Version is not null && policy.Version is null)
         {
             return S3Error.InvalidArgument.Because("Invalid version id specified");
         }
 
-        VersionId? named = policy.Version is null ? null : version;
-        BucketRef bucket = await call.DemandAsync(policy.Bucket, policy.Key, named, policy.Action);
-        ObjectResult<ObjectDescription> found = await call.Services.Store.DescribeAsync(bucket, policy.Key, named, call.Cancellation);
+        BucketRef bucket = await call.DemandAsync(policy.Bucket, policy.Key, policy.Version, policy.Action);
+        ObjectResult<ObjectDescription> found =
+            await VersionName.DescribeAsync(call.Services.Store, bucket, policy.Key, policy.Version, call.Cancellation);
         if (!found.IsOk)
         {
             return found.Error.ToS3();

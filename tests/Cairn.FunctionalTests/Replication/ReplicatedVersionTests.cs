@@ -2,9 +2,11 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Xml.Linq;
+using Cairn.Client.Admin;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
 using Cairn.Primitives.SigV4;
+using Cairn.S3.Settings;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Replication;
@@ -53,6 +55,28 @@ public sealed class ReplicatedVersionTests(S3Server server)
         Assert.Equal((404, "NoSuchVersion"), await ErrorAsync("GET", path, $"versionId={First}"));
         Assert.Equal(204, (await server.Raw.SendAsync(new RawRequest("DELETE", path) { Query = $"versionId={Second}" })).Status);
         Assert.Equal((404, "NoSuchKey"), await ErrorAsync("GET", path, ""));
+    }
+
+    [Fact]
+    public async Task Version_is_shared_by_the_id_that_it_had()
+    {
+        string path = await NewPathAsync();
+        await PutAsync(path, First, Yesterday, "one");
+        await PutAsync(path, Second, Yesterday.AddHours(1), "two");
+        using AdminClient admin = new(new Cairn.Client.S3.S3ClientOptions
+        {
+            Endpoint = await server.StartAsync(new S3Options(), change: parts => parts with { PublicAddress = new(server.Address) }),
+            AccessKey = S3Server.AccessKey,
+            SecretKey = S3Server.SecretKey,
+        });
+        using HttpClient stranger = new();
+        CancellationToken token = TestContext.Current.CancellationToken;
+        ShareRequest request = new() { Bucket = path.Split('/')[1], Key = "k", Version = First, Seconds = 3600 };
+
+        Assert.Equal("one", await stranger.GetStringAsync((await admin.CreateShareAsync(request, token)).Url, token));
+        AdminException refusal =
+            await Assert.ThrowsAsync<AdminException>(() => admin.CreateShareAsync(request with { Version = Marker }, token));
+        Assert.Equal("NoSuchVersion", refusal.Code);
     }
 
     [Fact]
