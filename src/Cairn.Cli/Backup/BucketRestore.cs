@@ -172,7 +172,32 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
 
     private async Task<bool> IsCurrentAsync(KeyPair pair, SavedVersion version, CancellationToken cancellationToken) =>
         pair.Listed is [.., { IsDeleteMarker: false } listed] && listed.ETag == version.ETag && listed.Size == version.Size
-        && await target.ReadAsync(listed, takeBlock: null, cancellationToken) is { } headers && version.HasHeaders(headers);
+        && await target.ReadAsync(listed, takeBlock: null, cancellationToken) is { } headers && version.HasHeaders(headers)
+        && await IsReadableAsync(listed, cancellationToken);
+
+    private async Task<bool> IsReadableAsync(S3ListedVersion listed, CancellationToken cancellationToken)
+    {
+        if (await FindReadProblemAsync(listed, cancellationToken) is not { } problem)
+        {
+            return true;
+        }
+
+        progress.Tell($"note     {listed.Key}: The present object cannot be read. {problem}");
+        return false;
+    }
+
+    /// <summary>Reads a version to its end, because its record can outlive its shards or its master key.</summary>
+    private async Task<string?> FindReadProblemAsync(S3ListedVersion listed, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await target.ReadAsync(listed, static _ => Task.CompletedTask, cancellationToken) is null ? "It is gone." : null;
+        }
+        catch (RefusedException refused)
+        {
+            return refused.Message;
+        }
+    }
 
     /// <summary>Writes the versions of a key in their order. Those that the target has must be the first of them.</summary>
     /// <remarks>A version whose bytes are lost is named and left out: it must not keep the newer ones away.</remarks>
@@ -227,9 +252,22 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
     private async Task<bool> HasContentAsync(S3ListedVersion listed, SavedVersion version, CancellationToken cancellationToken)
     {
         bool isEqual = listed.IsDeleteMarker == version.IsDeleteMarker && listed.Size == version.Size;
-        if (!isEqual || listed.ETag == version.ETag)
+        if (!isEqual || listed.IsDeleteMarker)
         {
             return isEqual;
+        }
+
+        if (listed.ETag == version.ETag)
+        {
+            // A version cannot be replaced in its place, but it must not keep the newer ones away.
+            if (await FindReadProblemAsync(listed, cancellationToken) is { } problem)
+            {
+                progress.Fail(
+                    $"{listed.Key} from {BackupTime.Format(version.Modified)}",
+                    $"The destination bucket lists this version, but cannot read it. Restore it into a new bucket. {problem}");
+            }
+
+            return true;
         }
 
         int index = 0;

@@ -66,7 +66,7 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
             {
                 if (!isKnown || old!.Problem is not null)
                 {
-                    saved = await SaveAsync(listed, cancellationToken);
+                    saved = await SaveAsync(listed, isKnown ? old!.From : FindArrival(pair, listed, times), cancellationToken);
                 }
                 else if (!listed.IsDeleteMarker && (mayAnyBeAmended || times.Contains(("put", listed.Id))))
                 {
@@ -79,11 +79,11 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
             catch (RefusedException refused)
             {
                 problem = refused.Message;
-                saved = isKnown ? old : Describe(listed, [], []) with { Problem = problem };
+                saved = isKnown ? old : Describe(listed, FindArrival(pair, listed, times)) with { Problem = problem };
             }
 
             isStale |= saved is null;
-            saved ??= old ?? (isLast ? Describe(listed, [], []) with { Problem = Replaced } : null);
+            saved ??= old ?? (isLast ? Describe(listed, FindArrival(pair, listed, times)) with { Problem = Replaced } : null);
             if (old is not null && !ReferenceEquals(old, saved) && (!isKnown || old.Problem is null))
             {
                 next.Add(old with { Until = saved!.From });
@@ -94,6 +94,21 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
 
         next.AddRange(live.Values.Select(gone => gone with { Until = start, IsUntilEstimated = true }));
         return (Sort(next.Select(version => DateRemoval(version, next, times)), pair), isStale, problem);
+    }
+
+    /// <summary>Returns since when the bucket has had a version that is new to the backup.</summary>
+    /// <remarks>
+    /// That is its date, unless it has come back or replaced a later one, as after a restore of the store. Its date would then
+    /// end the later version before that began.
+    /// </remarks>
+    private DateTimeOffset FindArrival(KeyPair pair, S3ListedVersion listed, ILookup<(string Kind, string Id), DateTimeOffset> times)
+    {
+        DateTimeOffset? passed = pair.Saved
+            .Where(saved => saved.Id == listed.Id && saved.From <= start && (IsSameDate(saved.Modified, listed.ModifiedAt)
+                ? saved.Until is not null && saved.ETag == listed.ETag
+                : saved.Modified > listed.ModifiedAt))
+            .Max(saved => (DateTimeOffset?)(saved.Until ?? saved.From));
+        return passed is null ? listed.ModifiedAt : times[("put", listed.Id)].Where(time => time > passed).DefaultIfEmpty(start).Max();
     }
 
     /// <summary>Older releases list a version from another store without its milliseconds.</summary>
@@ -161,10 +176,10 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
         return removal is null ? version : version with { Until = removal, IsUntilEstimated = false };
     }
 
-    private static SavedVersion Describe(S3ListedVersion listed, Dictionary<string, string> headers, BlockAddress[] blocks) =>
-        new(listed.Id, listed.ModifiedAt, listed.IsDeleteMarker, listed.Size, listed.ETag, listed.ModifiedAt, headers, blocks);
+    private static SavedVersion Describe(S3ListedVersion listed, DateTimeOffset from) =>
+        new(listed.Id, listed.ModifiedAt, listed.IsDeleteMarker, listed.Size, listed.ETag, from, [], []);
 
-    private async Task<SavedVersion?> SaveAsync(S3ListedVersion listed, CancellationToken cancellationToken)
+    private async Task<SavedVersion?> SaveAsync(S3ListedVersion listed, DateTimeOffset from, CancellationToken cancellationToken)
     {
         List<BlockAddress> blocks = [];
         Dictionary<string, string>? headers = listed.IsDeleteMarker ? [] : await bucket.ReadAsync(listed, TakeAsync, cancellationToken);
@@ -175,7 +190,7 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
 
         progress.AddVersion();
         headers.Remove(SavedChecksum.Entry, out string? checksum);
-        return Describe(listed, headers, [.. blocks]) with { Checksum = checksum };
+        return Describe(listed, from) with { Headers = headers, Blocks = [.. blocks], Checksum = checksum };
 
         async Task TakeAsync(ReadOnlyMemory<byte> block)
         {

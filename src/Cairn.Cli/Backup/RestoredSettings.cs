@@ -59,7 +59,7 @@ internal sealed class RestoredSettings
         }
 
         // A default retention would lock versions again whose own retention has ended.
-        if (SettingXml.TryParse(settings.GetValueOrDefault(ObjectLock))?.Named("Rule") is [_, ..])
+        if (HasDefaultRetention(settings))
         {
             first[ObjectLock] = EnabledLock;
         }
@@ -71,6 +71,13 @@ internal sealed class RestoredSettings
     public async Task PrepareAsync(bool needsVersioning, CancellationToken cancellationToken)
     {
         Dictionary<string, string> first = ForObjects(_saved, needsVersioning);
+        if (HasDefaultRetention(_present) && first.Remove(ObjectLock))
+        {
+            // Other clients may be writing, and rely on it.
+            _progress.Tell($"note     setting {ObjectLock}: The present default retention stays in effect during the restore. "
+                + "It also locks the restored versions that have no retention of their own.");
+        }
+
         if (first.TryGetValue(PublicAccessBlock, out string? block))
         {
             string? present = _present.GetValueOrDefault(PublicAccessBlock);
@@ -123,6 +130,9 @@ internal sealed class RestoredSettings
                 $"These settings are not restored to a bucket with a different name: {string.Join(", ", left)}.");
         }
     }
+
+    private static bool HasDefaultRetention(Dictionary<string, string> settings) =>
+        SettingXml.TryParse(settings.GetValueOrDefault(ObjectLock))?.Named("Rule") is [_, ..];
 
     private void Fail(string name, Exception failure)
     {

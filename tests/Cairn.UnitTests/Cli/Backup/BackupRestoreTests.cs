@@ -70,4 +70,72 @@ public sealed class BackupRestoreTests
         Assert.DoesNotContain("Rule", RestoredSettings.ForObjects(bench.Bucket.Settings, true)["object-lock"], StringComparison.Ordinal);
         Assert.Equal(Locks, (await bench.RestoreAsync(new() { IsApplied = true })).Settings["object-lock"]);
     }
+
+    [Fact]
+    public async Task A_present_default_retention_is_never_lifted()
+    {
+        const string Locks = "<L><ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule><Days>1</Days></Rule></L>";
+        BackupBench bench = new(isVersioned: true);
+        bench.Bucket.Settings["object-lock"] = Locks;
+        await bench.RunAsync();
+        bench.Bucket.Settings["object-lock"] = Locks.Replace("1", "2", StringComparison.Ordinal);
+
+        await bench.RestoreAsync(new() { IsApplied = true, WithSettings = true }, bench.Bucket);
+        Assert.Equal([Locks], bench.Bucket.WrittenSettings);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_unreadable_object_does_not_count_as_restored(bool withVersions)
+    {
+        BackupBench bench = new(isVersioned: true);
+        bench.Bucket.Write("a", "intact");
+        bench.Bucket.Write("b", "lost");
+        bench.Bucket.Write("c", "lost");
+        Action removeNewest = bench.Bucket.TakeSnapshot();
+        bench.Bucket.Write("c", "newest");
+        await bench.RunAsync();
+        removeNewest();
+        bench.Bucket.LostContents.Add("lost");
+
+        await bench.RestoreAsync(new() { IsApplied = true, WithVersions = withVersions }, bench.Bucket);
+        string[] rewritten = withVersions ? [] : ["b=lost"];
+        Assert.Equal(["a=intact", "b=lost", .. rewritten, "c=lost", "c=newest"], bench.Bucket.Describe(withVersions: true));
+        Assert.Equal(withVersions ? 2 : 0, bench.Progress.FailureCount);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_store_that_goes_back_changes_no_earlier_point_in_time(bool isVersioned)
+    {
+        for (int seed = 0; seed < 30; seed++)
+        {
+            Random random = new(seed);
+            BackupBench bench = new(isVersioned);
+            List<(DateTimeOffset Time, string[] State, Action GoBack)> points = [];
+            for (int step = 0; step < 10; step++)
+            {
+                if (points.Count > 0 && random.Next(3) == 0)
+                {
+                    points[random.Next(points.Count)].GoBack();
+                }
+                else
+                {
+                    string key = $"{random.Next(2)}";
+                    bool exists = bench.Bucket.Describe(withVersions: false).Any(line => line.StartsWith(key, StringComparison.Ordinal));
+                    bench.Bucket.Write(key, exists && random.Next(3) == 0 ? null : $"content {step}");
+                }
+
+                await bench.RunAsync();
+                points.Add((bench.Bucket.Now, bench.Bucket.Describe(withVersions: true), bench.Bucket.TakeSnapshot()));
+            }
+
+            foreach ((DateTimeOffset time, string[] state, _) in points)
+            {
+                Assert.Equal(state, await bench.ReadAtAsync(time, withVersions: isVersioned));
+            }
+        }
+    }
 }

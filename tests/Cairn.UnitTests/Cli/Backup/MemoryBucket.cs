@@ -27,9 +27,14 @@ internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IB
 
     public Dictionary<string, string> Settings { get; } = [];
 
+    public List<string?> WrittenSettings { get; } = [];
+
     public ConcurrentDictionary<string, long> Followers { get; } = new();
 
     public HashSet<string> Unreadable { get; } = [];
+
+    /// <summary>Versions with these contents are listed and described, but cannot be downloaded.</summary>
+    public HashSet<string> LostContents { get; } = [];
 
     /// <summary>Reading this key ends a run.</summary>
     public string? Failing { get; set; }
@@ -70,6 +75,18 @@ internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IB
     public void Replicate(string key, string content, Guid id) =>
         _entries.Add(new(new(key, id.ToString(), Tick(), false, content.Length, content), content, []));
 
+    /// <summary>Returns an action that puts the present objects back with their dates, as a restore of the store does.</summary>
+    public Action TakeSnapshot()
+    {
+        Entry[] saved = [.. _entries];
+        return () =>
+        {
+            _entries.Clear();
+            _entries.AddRange(saved);
+            Followers.Clear();
+        };
+    }
+
     /// <summary>Gives a version other tags, or purges it.</summary>
     public void Amend(Random random, bool isPurged)
     {
@@ -92,8 +109,11 @@ internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IB
 
     public Task<Dictionary<string, string>> ReadSettingsAsync(CancellationToken cancellationToken) => Do(() => Settings.ToDictionary());
 
-    public Task PutSettingAsync(string setting, string? document, CancellationToken cancellationToken) =>
-        Do(() => Settings[setting] = document!);
+    public Task PutSettingAsync(string setting, string? document, CancellationToken cancellationToken) => Do(() =>
+    {
+        WrittenSettings.Add(document);
+        return Settings[setting] = document!;
+    });
 
     public IAsyncEnumerable<S3ListedVersion> ListAsync(string prefix, bool isFewWanted, CancellationToken cancellationToken)
     {
@@ -117,7 +137,8 @@ internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IB
                 throw new TimeoutException();
             }
 
-            return Unreadable.Contains(version.Key) ? throw new RefusedException("no key") : _entries.Find(one => one.Listed == version);
+            bool isRefused = Unreadable.Contains(version.Key) || (takeBlock is not null && LostContents.Contains(version.ETag));
+            return isRefused ? throw new RefusedException("no key") : _entries.Find(one => one.Listed == version);
         });
         foreach (byte[] block in Encoding.ASCII.GetBytes(found?.Content ?? "").Chunk(40))
         {
