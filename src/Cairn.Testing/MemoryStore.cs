@@ -9,7 +9,6 @@ using Cairn.Objects.Documents;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Lifecycle;
 using Cairn.Objects.Store;
 using Cairn.Primitives;
 using Cairn.S3.Settings;
@@ -83,7 +82,7 @@ internal static class MemoryStore
         store.Events.Start([], NotificationDocument.Find);
         store.Jobs.StartRotations();
         store.Jobs.StartLifecycle(
-            new LifecycleParts(LifecycleDocument.Find) { Day = model.S3.LifecycleDay, IsScheduled = model.TestClock is null });
+            LifecycleDocument.CreateParts(store) with { Day = model.S3.LifecycleDay, IsScheduled = model.TestClock is null });
     }
 
     public static async Task EnsureBucketAsync(ObjectStore store, string bucket, CancellationToken cancellationToken)

@@ -44,7 +44,7 @@ internal static class Diagnosis
         {
             "certificate" => "certificates",
             "driveFailing" or "driveFull" or "dataLost" or "dataUnreadable" => "drives",
-            "replicationFailing" or "eventsFailing" or "tablesFailing" or "backupFailing" => "services",
+            "replicationFailing" or "eventsFailing" or "tablesFailing" or "backupFailing" or "expiryWaits" => "services",
             "resourceLow" or "resourceExhausted" => "limits",
             SafetyAdvice.NoRedundancy or SafetyAdvice.Unknown or "keyMissing" or "healing" => "safety",
             "codeChanging" or "codeChangePaused" or "codeChangeStuck" or "codeOutgrown" => "safety",

@@ -33,6 +33,12 @@ internal static class ClusterAdvice
         .. Describe("The certificate for clients", reading.CertificateEnd, reading, now),
         .. Describe("The certificate for other nodes", reading.ClusterCertificateEnd, reading, now),
         .. FindKeys(reading),
+        .. reading.WaitingBytes.Select(bucket => new Advice(
+            "expiryWaits",
+            $"Lifecycle of {bucket.Key}",
+            $"In its last daily pass, {reading.Node} kept {bucket.Value:N0} bytes of expired versions that wait for replication. "
+            + "They expire after they have been sent, or after you have disabled the replication rule.",
+            Warn)),
         .. Describe(reading.Site).Where(advice => !reading.Keys.Missing.Contains(advice.Message)),
         .. reading.Shortages.Select(shortage => new Advice(
             shortage.IsExhausted ? "resourceExhausted" : "resourceLow",

@@ -72,6 +72,9 @@ public sealed record MetricReading(
     /// <summary>The store's recorded time, if the clock is so far ahead of it that expiry waits for an operator.</summary>
     public DateTimeOffset? ExpiryHeldAt { get; init; }
 
+    /// <summary>By bucket, the expired bytes that this node has kept because a replication target lacks them.</summary>
+    public IReadOnlyDictionary<string, long> WaitingBytes { get; init; } = new Dictionary<string, long>();
+
     /// <summary>The later time that the store uses because the clock is behind it, or null.</summary>
     public DateTimeOffset? OverrulingFloor { get; init; }
 

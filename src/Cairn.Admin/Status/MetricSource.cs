@@ -89,6 +89,7 @@ public sealed class MetricSource(
             Keys = store.GetKeyCoverage(),
             ExpiryDelay = time.GetUtcNow() - time.GetExpiryTime(),
             ExpiryHeldAt = time.FindExpiryHold(),
+            WaitingBytes = store.Jobs.GetWaitingBytes(),
             OverrulingFloor = (time as NodeClock)?.OverrulingFloor,
             Shortages = readiness.Resources.FindShortages(),
             Backup = backup,

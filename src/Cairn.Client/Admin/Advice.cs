@@ -6,7 +6,7 @@ namespace Cairn.Client.Admin;
 /// <param name="Code">
 /// nodeAway, driveFailing, driveFull, dataLost, clock, certificate, siteQuorumLost, siteProblem, drivesWait, jobFailing,
 /// replicationFailing, eventsFailing, backupFailing, tablesFailing, keyMissing, resourceLow, resourceExhausted, noRedundancy, linkDown,
-/// healing, dataUnreadable, expiryDelayed, timeUnconfirmed, nodeOlder or unknown. There may be more.
+/// healing, dataUnreadable, expiryDelayed, expiryWaits, timeUnconfirmed, nodeOlder or unknown. There may be more.
 /// </param>
 /// <param name="Subject">What it is about, such as "node2 /data3".</param>
 /// <param name="Message">What is wrong and what to do, for people.</param>

@@ -24,7 +24,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
     private const int MostArrived = 256;
 
     /// <summary>Longer than a change takes to reach the log (docs/design/change-log.md), even with clock skew.</summary>
-    private static readonly TimeSpan LogDelay = TimeSpan.FromSeconds(60);
+    internal static readonly TimeSpan LogDelay = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(30);
 

@@ -1,4 +1,6 @@
+using Cairn.Objects.Buckets;
 using Cairn.Objects.Buckets.Settings;
+using Cairn.Objects.Versions;
 
 namespace Cairn.Objects.Lifecycle;
 
@@ -7,6 +9,9 @@ namespace Cairn.Objects.Lifecycle;
 public sealed record LifecycleParts(Func<BucketSettings, LifecycleRules?> Read)
 {
     public LifecycleDay Day { get; init; } = LifecycleDay.Real;
+
+    /// <summary>Returns whether a version may still be owed to a target, in which case it does not expire. Null means never.</summary>
+    public Func<BucketDescription, ObjectDescription, CancellationToken, ValueTask<ObjectResult<bool>>>? IsOwedAsync { get; init; }
 
     /// <summary>Whether the rules run every night. If not, the host runs them through JobControl.ApplyLifecycleAsync.</summary>
     public bool IsScheduled { get; init; } = true;

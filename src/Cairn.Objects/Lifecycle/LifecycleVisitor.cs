@@ -51,6 +51,7 @@ internal sealed class LifecycleVisitor(
         }
 
         int changed = 0;
+        expiry.Waiting.Enter(midnight);
         foreach (LifecycleVerdict verdict in LifecycleJudge.Judge(present.Rules, passed, midnight, day))
         {
             DateTimeOffset now = time.GetExpiryTime();

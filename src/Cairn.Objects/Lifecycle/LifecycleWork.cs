@@ -18,6 +18,7 @@ internal sealed class LifecycleWork
     private readonly BucketCatalog _catalog;
     private readonly BucketSettingsCatalog _settings;
     private readonly VersionPass _pass;
+    private readonly WaitingBytes _waiting;
 
     public LifecycleWork(
         StoreEngine engine,
@@ -32,6 +33,7 @@ internal sealed class LifecycleWork
         _parts = parts;
         _catalog = catalog;
         _settings = settings;
+        _waiting = expiry.Waiting;
         RulesCatalog rules = new(parts, settings, engine.Environment.Time);
         ClockGuard clock = new(engine.Environment.Time);
         _pass = addPass(new LifecycleVisitor(parts.Day, rules, expiry, uploads, clock, engine.Environment.Time));
@@ -40,6 +42,9 @@ internal sealed class LifecycleWork
             _ = new LifecycleCalendar(engine, parts.Day, _pass, catalog, rules, clock);
         }
     }
+
+    /// <summary>Returns the bytes that the last pass has kept for replication. No pass runs once all rules are gone.</summary>
+    public Dictionary<string, long> GetWaitingBytes() => _waiting.Read(_engine.Environment.Time.GetUtcNow() - (2 * _parts.Day.Length));
 
     /// <returns>The number of versions and uploads that were examined.</returns>
     public async ValueTask<long> ApplyAsync(DateTimeOffset midnight, CancellationToken cancellationToken) =>

@@ -1,5 +1,6 @@
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
+using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
@@ -11,7 +12,7 @@ namespace Cairn.Objects.Lifecycle;
 /// <summary>Removes or relabels versions that were judged, if they are still what was judged.</summary>
 /// <remarks>
 /// Invariants: whether a version goes is decided together with its removal. It stays when it has changed since, as by other tags, when
-/// it has become current again, and while it is locked.
+/// it has become current again, and while it is locked. Whatever else keeps a version is asked in <see cref="IsHeldAsync"/>.
 /// A transition is not sent to other sites: they have the same rules, and apply them to their own copies.
 /// </remarks>
 /// <param name="writes">The versions.</param>
@@ -20,6 +21,11 @@ internal sealed class VersionExpiry(ObjectWrites writes, BucketWrites buckets)
 {
     /// <summary>Older versions stay while a key has a lost one, because an operator may revert to them.</summary>
     public LossJournal? Losses { get; init; }
+
+    /// <inheritdoc cref="LifecycleParts.IsOwedAsync"/>
+    public Func<BucketDescription, ObjectDescription, CancellationToken, ValueTask<ObjectResult<bool>>>? IsOwedAsync { get; init; }
+
+    public WaitingBytes Waiting { get; } = new();
 
     /// <param name="bucket">The life of the bucket in which the version was judged.</param>
     /// <param name="key">The object.</param>
@@ -36,15 +42,10 @@ internal sealed class VersionExpiry(ObjectWrites writes, BucketWrites buckets)
             return present.Error is ObjectError.None or ObjectError.NoSuchBucket ? false : present.Error;
         }
 
-        if (verdict.Subject.NoncurrentSince is not null && Losses is not null)
+        ObjectResult<bool> isHeld = await IsHeldAsync(present.Value, key, verdict, cancellationToken);
+        if (!isHeld.IsOk || isHeld.Value)
         {
-            List<MissedWrite> lost =
-                await Losses.FindAsync(
-                    LossJournal.Unreadable, RegisterNames.OfObject(bucket.Id, key), cancellationToken);
-            if (lost.Count > 0 && !lost.Exists(line => line.Slot == verdict.Version.Slot))
-            {
-                return false;
-            }
+            return isHeld with { Value = false };
         }
 
         bool isDone = false;
@@ -66,6 +67,38 @@ internal sealed class VersionExpiry(ObjectWrites writes, BucketWrites buckets)
             },
             cancellationToken);
         return written.Error is ObjectError.None or ObjectError.NoSuchBucket ? isDone && written.Error == ObjectError.None : written.Error;
+    }
+
+    private async ValueTask<ObjectResult<bool>> IsHeldAsync(
+        BucketDescription bucket, string key, LifecycleVerdict verdict, CancellationToken cancellationToken)
+    {
+        if (verdict.Subject.NoncurrentSince is not null && Losses is not null)
+        {
+            List<MissedWrite> lost =
+                await Losses.FindAsync(LossJournal.Unreadable, RegisterNames.OfObject(bucket.Id, key), cancellationToken);
+            if (lost.Count > 0 && !lost.Exists(line => line.Slot == verdict.Version.Slot))
+            {
+                return true;
+            }
+        }
+
+        if (verdict.NewClass is not null || IsOwedAsync is null)
+        {
+            return false;
+        }
+
+        VersionRecord record = VersionRecordCodec.Decode(verdict.Version, withParts: false);
+        ObjectDescription version = Descriptions.Of(key, verdict.Version, record, bucket.ShowsVersions()) with
+        {
+            Encryption = record.Fields.Encryption is { } sealedKey ? ObjectEncryption.Describe(sealedKey) : null,
+        };
+        ObjectResult<bool> isOwed = await IsOwedAsync(bucket, version, cancellationToken);
+        if (isOwed.Value)
+        {
+            Waiting.Add(bucket.Name, record.Size);
+        }
+
+        return isOwed;
     }
 
     private static bool IsAsJudged(ResolvedRegister state, LifecycleVerdict verdict) =>

@@ -61,9 +61,12 @@ public sealed class JobControl
     public void StartLifecycle(LifecycleParts parts)
     {
         ArgumentNullException.ThrowIfNull(parts);
-        VersionExpiry expiry = new(_parts.Writes, _parts.Buckets) { Losses = _engine.Losses };
+        VersionExpiry expiry = new(_parts.Writes, _parts.Buckets) { Losses = _engine.Losses, IsOwedAsync = parts.IsOwedAsync };
         _lifecycle = new LifecycleWork(_engine, parts, _parts.Catalog, _parts.Settings, expiry, _parts.Abort, AddPass);
     }
+
+    /// <summary>Returns, by bucket, the expired bytes that this node has kept in its last pass because a target lacks them.</summary>
+    public IReadOnlyDictionary<string, long> GetWaitingBytes() => _lifecycle?.GetWaitingBytes() ?? [];
 
     /// <summary>Reports what the lifecycle rules would delete from a bucket at the next midnight, one page at a time.</summary>
     /// <param name="bucket">The bucket.</param>

@@ -1,10 +1,12 @@
 using System.Globalization;
 using System.Text;
+using Cairn.Delivery.Replication;
 using Cairn.Http.Errors;
 using Cairn.Http.Xml;
 using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Lifecycle;
+using Cairn.Objects.Store;
 
 namespace Cairn.S3.Settings;
 
@@ -31,6 +33,10 @@ public static class LifecycleDocument
     private const string NoncurrentTransition = "NoncurrentVersionTransition";
 
     private static readonly string[] DateFormats = ["yyyy-MM-dd", "yyyy-MM-dd'T'HH:mm:ssK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
+
+    /// <summary>Returns what a store needs to apply these rules, and to keep the versions that wait for replication.</summary>
+    public static LifecycleParts CreateParts(ObjectStore store) =>
+        new(Find) { IsOwedAsync = (bucket, version, token) => VersionDelivery.IsOwedAsync(store, bucket, version, token) };
 
     /// <exception cref="S3Exception">The document is invalid, or has a transition that is not accepted.</exception>
     internal static string Parse(ReadOnlyMemory<byte> document, AwsLabels labels)

@@ -15,7 +15,6 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Lifecycle;
 using Cairn.Objects.Scrub;
 using Cairn.Objects.Store;
 using Cairn.Primitives.Clocks;
@@ -414,7 +413,7 @@ internal sealed class Node : IAsyncDisposable
     {
         if (model.ClosedReason is null)
         {
-            formation.Store.Jobs.StartLifecycle(new LifecycleParts(LifecycleDocument.Find) { Day = model.S3.LifecycleDay });
+            formation.Store.Jobs.StartLifecycle(LifecycleDocument.CreateParts(formation.Store) with { Day = model.S3.LifecycleDay });
         }
     }
 
