@@ -58,12 +58,13 @@ internal sealed class VersionRemover(ObjectWrites writes, BucketWrites buckets, 
         RegisterValue? made;
         if (condition is null)
         {
+            DateTimeOffset began = time.GetUtcNow();
             ObjectResult<RegisterValue> written = await writes.WriteAsync(
                 bucket, key, RegisterNames.OfObject(bucket.Id, key), draft, cancellationToken);
             (error, made) = (written.Error, written.Value);
             if (error == ObjectError.OutcomeUnknown && !isMarker)
             {
-                error = await ConfirmAbsenceAsync(bucket, key, cancellationToken);
+                error = await FinishRemovalAsync(bucket, key, began, cancellationToken);
             }
         }
         else
@@ -142,17 +143,24 @@ internal sealed class VersionRemover(ObjectWrites writes, BucketWrites buckets, 
 
     /// <summary>Settles a removal whose outcome is unknown. Without a condition, it is enough that the version is gone.</summary>
     /// <remarks>Healing and moves finish removals that they meet, and the drives then forget whose removal it was.</remarks>
-    private async ValueTask<ObjectError> ConfirmAbsenceAsync(
-        BucketDescription bucket, string key, CancellationToken cancellationToken)
+    private async ValueTask<ObjectError> FinishRemovalAsync(
+        BucketDescription bucket, string key, DateTimeOffset began, CancellationToken cancellationToken)
     {
-        ObjectResult<RegisterValue?> confirmed = await writes.MutateAsync(
-            bucket,
-            key,
-            VersionId.Null,
-            condition: null,
-            static state => state.Slot is null ? MutationDecision.Nothing : MutationDecision.Stop(ObjectError.OutcomeUnknown),
-            cancellationToken);
-        return confirmed.IsOk ? ObjectError.None : ObjectError.OutcomeUnknown;
+        ObjectError error = ObjectError.OutcomeUnknown;
+        for (int repeat = 0; repeat < MaxRepeats && error == ObjectError.OutcomeUnknown; repeat++)
+        {
+            error = (await writes.MutateAsync(bucket, key, VersionId.Null, condition: null, Repeat, cancellationToken)).Error;
+        }
+
+        return error == ObjectError.None ? error : ObjectError.OutcomeUnknown;
+
+        // Whatever this store wrote after the removal was born later, so an older version was never removed.
+        MutationDecision Repeat(ResolvedRegister state) =>
+            state.Slot is not { } present ? MutationDecision.Nothing
+            : present.Birth.Time.ToUnixTimeMilliseconds() < began.ToUnixTimeMilliseconds()
+                && VersionRecordCodec.DecodeFields(present.Body.Span) is { Origin: null, Lineage.Site: 0 }
+                ? MutationDecision.Accept(RemoveNull)
+                : MutationDecision.Stop(ObjectError.Conflict);
     }
 
     // By the wall clock: the hybrid one follows the fastest clock of all nodes, and would set versions free too early.
