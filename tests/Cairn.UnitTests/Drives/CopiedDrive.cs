@@ -72,15 +72,14 @@ internal sealed class CopiedDrive : DriveFixture
     public void RemoveCheckpoint() => WriteToTables([new(IndexFamily.System, LogCheckpoint.Key, default, true)]);
 
     /// <summary>Changes the index of the stopped drive without its log.</summary>
-    public void WriteToTables(IReadOnlyList<IndexChange> changes)
+    public void WriteToTables(IReadOnlyList<IndexChange> changes) => UseTables(handle =>
     {
-        using RocksDbEnvironment environment = new(Sizes);
-        RocksDbSettings settings = new() { Environment = environment, Path = Path.Combine(Folder, "index") };
-        RocksDbHandle handle = RocksDbHandle.Open(settings, unused => unused.Close());
         handle.Write(new WriteBatchEncoder(handle.FamilyIds()).Encode(changes).Span);
         handle.Flush();
-        handle.BeginClose();
-    }
+    });
+
+    /// <summary>Merges the tables of a family of the stopped drive.</summary>
+    public void Compact(IndexFamily family) => UseTables(handle => handle.Compact(family));
 
     public string[] List(string pattern) =>
         [.. Directory.GetFiles(Source, pattern, SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
@@ -92,6 +91,15 @@ internal sealed class CopiedDrive : DriveFixture
     {
         await StopAsync();
         _scratch.Dispose();
+    }
+
+    private void UseTables(Action<RocksDbHandle> use)
+    {
+        using RocksDbEnvironment environment = new(Sizes);
+        RocksDbSettings settings = new() { Environment = environment, Path = Path.Combine(Folder, "index") };
+        RocksDbHandle handle = RocksDbHandle.Open(settings, unused => unused.Close());
+        use(handle);
+        handle.BeginClose();
     }
 
     private bool TryCopy()

@@ -178,6 +178,9 @@ public sealed class IndexRepairTests : IAsyncDisposable
         await _drive.ReopenAsync();
         _drive.Copy();
         await _drive.SwitchToCopyAsync();
+
+        // Otherwise, the move adds a fourth table to level 0, and a compaction may merge it with the others.
+        _drive.Compact(IndexFamily.Shards);
         long[] before = TableFile.List(Index);
         string[] packs = _drive.List("pack-*");
         await MoveShardsAsync(packs);
