@@ -66,7 +66,8 @@ internal static class ServiceAdvice
             {
                 if (await services.Targets.ReportAsync(target, cancellationToken) is { State: "failing" } report)
                 {
-                    string cause = report.Error ?? "it rejects some objects";
+                    string cause = report.Error
+                        ?? (report.Refused.Count > 0 ? "it rejects some objects" : "it has copies that are newer than this store's state");
                     found.Add(new Advice(
                         "replicationFailing",
                         $"Replication of {report.Bucket} to {report.Address}",

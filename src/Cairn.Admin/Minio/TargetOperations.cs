@@ -56,7 +56,7 @@ internal static class TargetOperations
 
     private static async Task<S3Error?> ResyncAsync(AdminCall call)
     {
-        await call.Services.Targets.ResyncAsync(call.Query("arn"), call.Cancellation);
+        await call.Services.Targets.ResyncAsync(call.Query("arn"), call.Query("overwrite") == "true", call.Cancellation);
         call.AnswerNothing();
         return null;
     }

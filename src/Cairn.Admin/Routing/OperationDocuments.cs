@@ -89,7 +89,7 @@ internal static class OperationDocuments
             ["ListRemoteTargets"] = (null, Cluster.RemoteTargetReportArray, []),
             ["SetRemoteTarget"] = (Cluster.RemoteTargetRequest, Cluster.RemoteTargetReport, ["bucket"]),
             ["RemoveRemoteTarget"] = (null, null, ["arn"]),
-            ["ResyncRemoteTarget"] = (null, null, ["arn"]),
+            ["ResyncRemoteTarget"] = (null, null, ["arn", "overwrite"]),
             ["TryLifecycle"] = (null, Cluster.LifecycleForecast, ["bucket", "from"]),
             ["TryLifecycleDraft"] = (null, Cluster.LifecycleForecast, ["bucket", "from"]),
             ["CreateShare"] = (Cluster.ShareRequest, Cluster.ShareReceipt, []),

@@ -31,4 +31,11 @@ public sealed partial class AdminClient
         using HttpResponseMessage response = await SendAsync(
             Request(HttpMethod.Post, AdminPaths.RemoteResync).With("arn", arn), cancellationToken);
     }
+
+    /// <summary>Starts a resync that also replaces or deletes the target's newer copies, which may be the only ones.</summary>
+    public async Task OverwriteRemoteTargetAsync(string arn, CancellationToken cancellationToken)
+    {
+        using HttpResponseMessage response = await SendAsync(
+            Request(HttpMethod.Post, AdminPaths.RemoteResync).With("arn", arn).With("overwrite", "true"), cancellationToken);
+    }
 }

@@ -31,4 +31,10 @@ public sealed record RemoteTargetReport
 
     /// <summary>Keys that are tried again while the others go on, each with the reason.</summary>
     public IReadOnlyDictionary<string, string> Refused { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>Up to 100 keys that are not sent, because the target has copies that are newer than this store's state.</summary>
+    public IReadOnlyList<string> HeldKeys { get => field ?? []; init; }
+
+    /// <summary>More keys are held than the list names.</summary>
+    public bool HasMoreHeldKeys { get; init; }
 }

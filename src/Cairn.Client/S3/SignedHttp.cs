@@ -159,6 +159,11 @@ internal sealed class SignedHttp : IDisposable
             headers.Add(new("x-amz-security-token", token));
         }
 
+        if (ReplicaHeaders.LacksKind(request.Headers))
+        {
+            headers.Add(new(ReplicaHeaders.Kind, ReplicaHeaders.Copy));
+        }
+
         headers.AddRange(request.Headers);
         SignedRequest signed = route.Signer.Sign(
             new SignableRequest

@@ -9,10 +9,16 @@ public sealed record KeyChange(string Key, string[] Versions, bool HasRemoval)
     /// <summary>Why the last attempt failed; null: none did.</summary>
     public string? Error { get; init; }
 
+    /// <summary>The time of the last removal that the change log reports, or null. A listing knows no such time.</summary>
+    public DateTimeOffset? RemovedAt { get; init; }
+
+    public KeyPurpose Purpose { get; init; }
+
     /// <summary>One change for all of a key.</summary>
-    public static KeyChange Merge(IReadOnlyList<KeyChange> changes) =>
-        new(changes[0].Key, [.. changes.SelectMany(change => change.Versions).Distinct()], changes.Any(change => change.HasRemoval))
-        {
-            Error = changes[^1].Error,
-        };
+    public static KeyChange Merge(IReadOnlyList<KeyChange> changes) => changes[^1] with
+    {
+        Versions = [.. changes.SelectMany(change => change.Versions).Distinct()],
+        HasRemoval = changes.Any(change => change.HasRemoval),
+        RemovedAt = changes.Max(change => change.RemovedAt),
+    };
 }

@@ -26,6 +26,9 @@ public sealed record RemoteTarget(
     /// <summary>Requests go to BUCKET.HOST, and not to HOST/BUCKET.</summary>
     public bool IsVirtualHost { get; init; }
 
+    /// <summary>The value of Resyncs after the last request to overwrite newer copies.</summary>
+    public int OverwritingResync { get; init; }
+
     public string Arn => $"arn:minio:replication::{Id}:{TargetBucket}";
 
     internal string Address => $"{Endpoint}/{TargetBucket}";

@@ -37,6 +37,9 @@ public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, 
     private readonly ConcurrentDictionary<string, DeliveryQueue<KeyChange, ReplicaOutcome>> _queues = new();
     private ReplicaSenders? _senders;
 
+    /// <summary>When this node started.</summary>
+    internal DateTimeOffset Started { get; } = time.GetUtcNow();
+
     /// <summary>By their ids, what this node has last seen of the targets that it worked for.</summary>
     public ConcurrentDictionary<string, TargetProgress> Progress { get; } = new();
 
@@ -100,7 +103,11 @@ public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, 
         }
 
         await ProbeAsync(target, request.SecretKey, cancellationToken);
-        target = target with { Id = present?.Id ?? target.Id, Resyncs = present?.Resyncs ?? 0 };
+        if (present is not null)
+        {
+            target = target with { Id = present.Id, Resyncs = present.Resyncs, OverwritingResync = present.OverwritingResync };
+        }
+
         string? problem = target.IsVirtualHost ? await store.RequireAsync(StoreFeature.VirtualHosts, cancellationToken) : null;
         problem ??= await store.Targets.EnsureAsync(target.Id, cancellationToken);
         if (problem is not null)
@@ -141,10 +148,13 @@ public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, 
     }
 
     /// <exception cref="S3Exception">There is none.</exception>
-    public async Task ResyncAsync(string? arn, CancellationToken cancellationToken)
+    public async Task ResyncAsync(string? arn, bool overwrites, CancellationToken cancellationToken)
     {
         string id = (await FindAsync(arn, cancellationToken)).Id;
-        await ChangeAsync(targets => targets.Select(one => one.Id == id ? one with { Resyncs = one.Resyncs + 1 } : one), cancellationToken);
+        await ChangeAsync(targets => targets.Select(one => one.Id == id ? Ask(one) : one), cancellationToken);
+
+        RemoteTarget Ask(RemoteTarget target) =>
+            target with { Resyncs = target.Resyncs + 1, OverwritingResync = overwrites ? target.Resyncs + 1 : target.OverwritingResync };
     }
 
     public async Task<RemoteTargetReport> ReportAsync(RemoteTarget target, CancellationToken cancellationToken)
@@ -166,6 +176,7 @@ public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, 
             State = rules.Length == 0 ? "unused"
                 : error is not null || state.Refused.Length > 0 ? "failing"
                 : state.IsListing || state.Rules != rules || state.Resyncs != target.Resyncs ? "listing"
+                : state.IsHolding ? "failing"
                 : "ok",
             BytesPerSecond = target.BytesPerSecond,
             SentVersions = state.SentVersions,
@@ -174,6 +185,8 @@ public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, 
             WaitingSince = next?.Changes is [var oldest, ..] ? oldest.Time : null,
             Error = error,
             Refused = state.Refused.ToDictionary(change => change.Key, change => change.Error ?? ""),
+            HeldKeys = [.. state.Held.Order(StringComparer.Ordinal)],
+            HasMoreHeldKeys = state.HasMoreHeld,
         };
     }
 

@@ -1,5 +1,7 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using Cairn.Client.S3;
 using Cairn.Objects.Versions;
 
 namespace Cairn.Delivery.Replication;
@@ -16,15 +18,29 @@ namespace Cairn.Delivery.Replication;
 /// <param name="ETag">What the target must say of it; empty for a copy in parts.</param>
 public sealed record ReplicaMark(string Place, string Source, string Stamp, string Content, string ETag)
 {
-    public const string Header = "x-amz-meta-" + Name;
+    public const string Header = ReplicaHeaders.Mark;
+
+    public const string KindHeader = ReplicaHeaders.Kind;
+
+    public const string Delivery = ReplicaHeaders.Delivery;
 
     public const string Name = "cairn-replica";
 
     /// <summary>Three digests, a stamp and an ETag, with room to spare.</summary>
     public const int MaxLength = 192;
 
+    private const int TimeDigits = 12;
+
     /// <summary>The same for equal copies.</summary>
     public ulong Id => Convert.ToUInt64(Digest($"{Place}{Source}{Stamp}{Content}"), 16);
+
+    /// <summary>The birth of the version that was copied, or null if the stamp is malformed.</summary>
+    public DateTimeOffset? Birth =>
+        Stamp.Length >= TimeDigits
+        && long.TryParse(Stamp.AsSpan(0, TimeDigits), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out long ms)
+        && ms <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
+            ? DateTimeOffset.FromUnixTimeMilliseconds(ms)
+            : null;
 
     public static ReplicaMark Of(RemoteTarget target, ReplicationRule rule, ObjectDescription version) => new(
         Digest($"{target.TargetBucket}/{rule.KeyAtTarget(version.Key)}"),
@@ -44,24 +60,38 @@ public sealed record ReplicaMark(string Place, string Source, string Stamp, stri
     /// <summary>Whether rules have brought a version here, also by way of a store that hands over versions as they are.</summary>
     public static bool IsReplica(string bucket, ObjectDescription version)
     {
-        // Every GET asks, and an enumerator would be allocated.
-        for (int index = 0; index < version.Metadata.Count; index++)
+        if (version.HasCopiedMark
+            || FindText(version.Metadata) is not { } text
+            || Find(version.Metadata, VersionOrigin.MigrationMark) is not null)
         {
-            (string name, string value) = version.Metadata[index];
-            if (name == Header)
-            {
-                // A client that writes new bytes may keep the metadata. ETags of encrypted objects tell nothing.
-                return version.Origin is not null || (Parse(value) is { } mark && mark.Place == Digest($"{bucket}/{version.Key}")
-                    && (mark.ETag.Length == 0 || version.Encryption is not null || mark.ETag == version.ETag));
-            }
+            return false;
         }
 
-        return false;
+        // Release 0.4.0 did not record copied marks, so its edited objects show only by their ETags, unless they are encrypted.
+        return version.Origin is not null || (Parse(text) is { } mark && mark.Place == Digest($"{bucket}/{version.Key}")
+            && (mark.ETag.Length == 0 || version.Encryption is not null || mark.ETag == version.ETag));
     }
+
+    /// <summary>Returns the mark in the metadata of a version, or null.</summary>
+    public static string? FindText(IReadOnlyList<KeyValuePair<string, string>> metadata) => Find(metadata, Header);
 
     public static string Digest(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 8);
 
     public bool IsAfter(string stamp) => string.CompareOrdinal(Stamp, stamp) > 0;
 
     public override string ToString() => $"{Place}.{Source}.{Stamp}.{Content}.{ETag}";
+
+    private static string? Find(IReadOnlyList<KeyValuePair<string, string>> metadata, string name)
+    {
+        // Every GET asks, and an enumerator would be allocated.
+        for (int index = 0; index < metadata.Count; index++)
+        {
+            if (metadata[index].Key == name)
+            {
+                return metadata[index].Value;
+            }
+        }
+
+        return null;
+    }
 }

@@ -17,6 +17,9 @@ internal sealed class ReplicaOutcome
     /// <summary>Null unless the attempt has failed.</summary>
     public DeliveryFailure? Failure { get; set; }
 
+    /// <summary>The target has a newer copy, so nothing was sent.</summary>
+    public bool IsHeld { get; set; }
+
     /// <summary>The attempt did not start, and must be repeated. This is not a failure.</summary>
     public bool IsPostponed { get; set; }
 }

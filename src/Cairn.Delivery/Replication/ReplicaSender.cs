@@ -22,7 +22,7 @@ namespace Cairn.Delivery.Replication;
 /// Steps: (1) ask the target which version it has; (2) send the changed versions that are newer, oldest first; (3) if the key is
 /// deleted here, or an older version is current again, make the same change at the target.
 /// Invariants: the sender acts on the current state of the key, so changes can arrive twice and in any order. It deletes an object at
-/// the target only if that object is a copy of this key.
+/// the target only if that object is a copy of this key. It leaves a key alone if SourceHistory finds the target's object newer.
 /// Concurrency: several keys can be sent at once, but the caller must not send the same key concurrently.
 /// </remarks>
 internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Client client, TimeProvider time)
@@ -35,6 +35,8 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
 
     /// <summary>The number of large objects that fill the memory of a sender on a small node.</summary>
     public const int MaxLargeKeys = 8;
+
+    public const int ListedAtOnce = 200;
 
     /// <summary>Under a bandwidth limit, small objects are in flight only up to what the limit allows in this time.</summary>
     private const int MaxQueuedSeconds = 4;
@@ -82,7 +84,8 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         };
 
     /// <summary>Sends one key, and adds what it does to the outcome even if it then fails.</summary>
-    public async Task SendAsync(ReplicationRule[] rules, KeyChange change, ReplicaOutcome outcome, CancellationToken cancellationToken)
+    public async Task SendAsync(
+        ReplicationRule[] rules, KeyChange change, SourceHistory history, ReplicaOutcome outcome, CancellationToken cancellationToken)
     {
         ObjectDescription? current = await FindAsync(change.Key, null, cancellationToken);
         List<ObjectDescription> versions = [];
@@ -106,8 +109,59 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         }
 
         // The current version may be a replica of the target's own object. Our older versions must not overwrite that object.
-        bool sparesOthers = current is not null && ReplicaMark.IsReplica(target.Bucket, current);
+        Attempt attempt = new(rules, change, outcome, SparesOthers: current is not null && ReplicaMark.IsReplica(target.Bucket, current));
+        outcome.IsHeld = change.Purpose != KeyPurpose.Overwrite
+            && history.MayLag(change, current)
+            && await HasNewerCopyAsync(attempt, history, current, cancellationToken);
+        if (!outcome.IsHeld && change.Purpose != KeyPurpose.Check)
+        {
+            await UpdateAsync(attempt, versions, current, cancellationToken);
+        }
+    }
 
+    /// <summary>Lists a page of the target, without the objects that are dated before a time.</summary>
+    /// <returns>The keys from which the rules would fill these places, and the target's key behind which more follow, or null.</returns>
+    public async Task<(IEnumerable<string> Keys, string? Next)> ListAsync(
+        ReplicationRule[] rules, string after, DateTimeOffset from, CancellationToken cancellationToken)
+    {
+        S3ObjectPage page = await ListAsync(after, cancellationToken);
+        IEnumerable<string?> keys =
+            page.Objects.Where(held => held.ModifiedAt >= from).SelectMany(held => rules.Select(rule => rule.FindKeyHere(held.Key)));
+        return (
+            keys.OfType<string>().Where(key => key.Length > 0).Distinct(),
+            page is { ContinuationToken: not null, Objects: [.., var last] } && last.Key != after ? last.Key : null);
+    }
+
+    /// <returns>Null only if the store is certain that the version does not exist.</returns>
+    public async ValueTask<ObjectDescription?> FindAsync(string key, VersionId? version, CancellationToken cancellationToken)
+    {
+        ObjectResult<ObjectDescription> found = await store.DescribeAsync(target.Bucket, key, version, cancellationToken);
+        return IsAbsent(found.Error) ? found.Value : found.Demand();
+    }
+
+    private async Task<bool> HasNewerCopyAsync(
+        Attempt attempt, SourceHistory history, ObjectDescription? current, CancellationToken cancellationToken)
+    {
+        string from = attempt.Change.Key;
+        ReplicationRule? sending = current is { IsDeleteMarker: false } && !attempt.SparesOthers
+            ? Array.Find(attempt.Rules, rule => rule.Wants(current))
+            : null;
+        foreach (string key in attempt.Rules.Where(rule => rule.Covers(from)).Select(rule => rule.KeyAtTarget(from)).Distinct())
+        {
+            TargetObject copy = attempt.Answers[key] = await AskAsync(key, from, cancellationToken);
+            ReplicaMark? wanted = sending?.KeyAtTarget(from) == key ? ReplicaMark.Of(target, sending, current!) : null;
+            if (history.IsNewer(copy, attempt.Change, current, wanted, time.GetUtcNow()))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private async Task UpdateAsync(
+        Attempt attempt, List<ObjectDescription> versions, ObjectDescription? current, CancellationToken cancellationToken)
+    {
         // Step (3) sends a current null version. Sending it in step (2) as well would cost a third round trip.
         bool hasCurrentNull = current is { Version.IsNull: true } && versions.Remove(current);
         ExceptionDispatchInfo? refusal = null;
@@ -115,7 +169,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         {
             try
             {
-                await CopyAsync(rules, version, mayGoBack: false, sparesOthers, outcome, cancellationToken);
+                await CopyAsync(attempt, version, mayGoBack: false, cancellationToken);
             }
             catch (Exception failure) when (IsAboutKey(failure))
             {
@@ -125,20 +179,20 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
 
         if (current is not { IsDeleteMarker: false }) // (3)
         {
-            await DeleteAsync(rules, change.Key, isMarked: current is not null, outcome, cancellationToken);
+            await DeleteAsync(attempt, isMarked: current is not null, cancellationToken);
         }
-        else if (change.HasRemoval || hasCurrentNull)
+        else if (attempt.Change.HasRemoval || attempt.Overwrites || hasCurrentNull)
         {
             // The stamp of a null version is only a time, which can be earlier than the stamp of the version that it replaced.
-            await CopyAsync(rules, current, mayGoBack: true, sparesOthers, outcome, cancellationToken);
+            await CopyAsync(attempt, current, mayGoBack: true, cancellationToken);
         }
 
         refusal?.Throw();
     }
 
-    public async Task<S3ObjectPage> ListAsync(string after, int count, CancellationToken cancellationToken)
+    private async Task<S3ObjectPage> ListAsync(string after, CancellationToken cancellationToken)
     {
-        S3ListQuery query = new() { StartAfter = after.Length == 0 ? null : after, MaxKeys = count };
+        S3ListQuery query = new() { StartAfter = after.Length == 0 ? null : after, MaxKeys = ListedAtOnce };
         while (true)
         {
             using CancellationTokenSource limit = StartTimeout(cancellationToken);
@@ -151,13 +205,6 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
             // Delete markers can leave a page empty although keys follow, and the caller continues after the last key.
             query = query with { ContinuationToken = page.ContinuationToken };
         }
-    }
-
-    /// <returns>Null only if the store is certain that the version does not exist.</returns>
-    public async ValueTask<ObjectDescription?> FindAsync(string key, VersionId? version, CancellationToken cancellationToken)
-    {
-        ObjectResult<ObjectDescription> found = await store.DescribeAsync(target.Bucket, key, version, cancellationToken);
-        return IsAbsent(found.Error) ? found.Value : found.Demand();
     }
 
     private static long ComputeMemoryBytes(long bytesPerSecond, NodeSizing sizing)
@@ -187,53 +234,50 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         return _memory.TryReserve(bytes) ?? await fallback.TryReserveAsync(bytes, Timeout.InfiniteTimeSpan, cancellationToken);
     }
 
-    private async Task DeleteAsync(
-        ReplicationRule[] rules, string from, bool isMarked, ReplicaOutcome outcome, CancellationToken cancellationToken)
+    private async Task DeleteAsync(Attempt attempt, bool isMarked, CancellationToken cancellationToken)
     {
         // The rules are sorted by priority. For each key at the target, the first matching rule applies.
-        IEnumerable<ReplicationRule> deciding = rules.Where(rule => rule.Covers(from)).DistinctBy(rule => rule.KeyAtTarget(from));
+        string from = attempt.Change.Key;
+        IEnumerable<ReplicationRule> deciding = attempt.Rules.Where(rule => rule.Covers(from)).DistinctBy(rule => rule.KeyAtTarget(from));
         foreach (ReplicationRule rule in deciding.Where(rule => isMarked ? rule.SendsMarkers : rule.SendsRemovals))
         {
             string key = rule.KeyAtTarget(from);
 
             // If this node stalls while it asks, another node may replicate a new object. So the key is read again before the delete.
-            if ((await AskAsync(key, from, cancellationToken)).Mark is not null
+            if ((await AskAsync(attempt, key, cancellationToken)).OwnMark is not null
                 && await FindAsync(from, null, cancellationToken) is not { IsDeleteMarker: false })
             {
                 using CancellationTokenSource limit = StartTimeout(cancellationToken);
                 await client.DeleteObjectAsync(target.TargetBucket, key, limit.Token);
-                outcome.SentDeletes++;
+                attempt.Outcome.SentDeletes++;
             }
         }
     }
 
-    /// <summary>(1) Reads the mark of the target's object, if it is a copy of the given key, and compares their ETags.</summary>
-    /// <returns>The size is null if the target has no such object.</returns>
-    private async Task<(ReplicaMark? Mark, long? Size, bool IsWhole)> AskAsync(string key, string from, CancellationToken cancellationToken)
+    /// <summary>(1) Asks the target for the object in the place of a replica.</summary>
+    private async Task<TargetObject> AskAsync(string key, string from, CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = StartTimeout(cancellationToken);
-        S3ObjectDescription? held = await client.DescribeObjectAsync(target.TargetBucket, key, limit.Token);
-        return ReplicaMark.Parse(held?.Metadata.GetValueOrDefault(ReplicaMark.Name)) is { } mark
-            && mark.Source == ReplicaMark.SourceOf(target, from)
-                ? (mark, held!.Length, mark.ETag.Length == 0 || held.HasOpaqueETag
-                    || mark.ETag.Equals(held.ETag.Trim('"'), StringComparison.OrdinalIgnoreCase))
-                : (null, held?.Length, false);
+        return new(await client.DescribeObjectAsync(target.TargetBucket, key, limit.Token), ReplicaMark.SourceOf(target, from));
     }
 
-    private async Task CopyAsync(
-        ReplicationRule[] rules, ObjectDescription version, bool mayGoBack, bool sparesOthers, ReplicaOutcome outcome,
-        CancellationToken cancellationToken)
+    private async Task<TargetObject> AskAsync(Attempt attempt, string key, CancellationToken cancellationToken) =>
+        attempt.Answers.Remove(key, out TargetObject? known) ? known : await AskAsync(key, attempt.Change.Key, cancellationToken);
+
+    private async Task CopyAsync(Attempt attempt, ObjectDescription version, bool mayGoBack, CancellationToken cancellationToken)
     {
+        ReplicaOutcome outcome = attempt.Outcome;
         if (version.IsDeleteMarker
             || ReplicaMark.IsReplica(target.Bucket, version)
-            || Array.Find(rules, rule => rule.Wants(version)) is not { } rule)
+            || Array.Find(attempt.Rules, rule => rule.Wants(version)) is not { } rule)
         {
             return;
         }
 
         var mark = ReplicaMark.Of(target, rule, version);
-        (ReplicaMark? held, long? size, bool isWhole) = await AskAsync(rule.KeyAtTarget(version.Key), version.Key, cancellationToken);
-        if (held?.Id == mark.Id && size == version.Size && isWhole)
+        TargetObject copy = await AskAsync(attempt, rule.KeyAtTarget(version.Key), cancellationToken);
+        ReplicaMark? held = copy.OwnMark;
+        if (held?.Id == mark.Id && copy.Found!.Length == version.Size && copy.IsWhole)
         {
             await CheckEncryptionAsync(rule, version, cancellationToken);
             outcome.Arrived.Add(mark.Id);
@@ -241,8 +285,8 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         }
 
         if (held is null
-            ? sparesOthers && size is not null
-            : held.IsAfter(mark.Stamp) && !(mayGoBack && (rule.SendsRemovals || version.Version.IsNull)))
+            ? attempt.SparesOthers && copy.Found is not null
+            : held.IsAfter(mark.Stamp) && !(mayGoBack && (rule.SendsRemovals || attempt.Overwrites || version.Version.IsNull)))
         {
             return;
         }
@@ -319,6 +363,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
 
         List<KeyValuePair<string, string>> headers = rule.Describe(reader.Description);
         headers.Add(new(ReplicaMark.Header, mark.ToString()));
+        headers.Add(new(ReplicaHeaders.Kind, ReplicaHeaders.Delivery));
         await _transfer.SendAsync(key, headers, size, parts, cancellationToken);
         if (isSinglePart)
         {
@@ -326,8 +371,8 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         }
 
         // The ETags of the parts do not prove that the target has joined them into the object.
-        (ReplicaMark? held, long? heldSize, _) = await AskAsync(key, reader.Description.Key, cancellationToken);
-        if (held is null || (held.Id == mark.Id && heldSize != size))
+        TargetObject copy = await AskAsync(key, reader.Description.Key, cancellationToken);
+        if (copy.OwnMark is not { } held || (held.Id == mark.Id && copy.Found!.Length != size))
         {
             throw new InvalidDataException("the target confirmed an upload, but the object it reports differs from the one that was sent");
         }
@@ -373,5 +418,13 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         return stream.Position == length
             ? buffer.AsMemory(0, length)
             : throw new DataUnavailableException("the object could not be read completely at the source");
+    }
+
+    private sealed record Attempt(ReplicationRule[] Rules, KeyChange Change, ReplicaOutcome Outcome, bool SparesOthers)
+    {
+        /// <summary>What the search for a newer copy has learned. Each answer saves the next request for its key.</summary>
+        public Dictionary<string, TargetObject> Answers { get; } = [];
+
+        public bool Overwrites => Change.Purpose == KeyPurpose.Overwrite;
     }
 }

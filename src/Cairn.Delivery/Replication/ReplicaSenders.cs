@@ -42,20 +42,21 @@ internal sealed class ReplicaSenders(ObjectStore store, RemoteTargets targets, T
         }
 
         return ReplicationDocument.DigestOf(rules) == task.Rules
-            ? await SendAsync(task.Target, rules, task.Change, earlier: null, cancellationToken)
+            ? await SendAsync(task, rules, earlier: null, cancellationToken)
             : throw new IOException("The replication rules have changed.");
     }
 
     /// <summary>Sends one key from this node. The outcome includes what an earlier attempt has sent.</summary>
     public async Task<ReplicaOutcome> SendAsync(
-        RemoteTarget target, ReplicationRule[] rules, KeyChange change, ReplicaOutcome? earlier, CancellationToken cancellationToken)
+        ReplicaTask task, ReplicationRule[] rules, ReplicaOutcome? earlier, CancellationToken cancellationToken)
     {
+        RemoteTarget target = task.Target;
         ReplicaOutcome outcome = earlier ?? new ReplicaOutcome();
         long before = outcome.SentVersions;
         try
         {
             ReplicaSender sender = await ConnectAsync(target, cancellationToken);
-            await sender.SendAsync(rules, change, outcome, cancellationToken);
+            await sender.SendAsync(rules, task.Change, task.History ?? SourceHistory.None, outcome, cancellationToken);
             outcome.Failure = null;
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)

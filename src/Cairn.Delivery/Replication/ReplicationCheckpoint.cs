@@ -1,5 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Cairn.Objects.Backups;
+using Cairn.Objects.Changes;
 using Cairn.Objects.Documents;
 
 namespace Cairn.Delivery.Replication;
@@ -9,6 +11,9 @@ namespace Cairn.Delivery.Replication;
 public sealed record ReplicationCheckpoint
 {
     public static readonly ReplicationCheckpoint None = new();
+
+    private const int MaxHeld = 100;
+    private const int MaxStops = 32;
 
     /// <summary>A digest of the rules that all else here is about; empty: there are none.</summary>
     public string Rules { get; init; } = "";
@@ -39,6 +44,27 @@ public sealed record ReplicationCheckpoint
 
     public KeyChange[] Refused { get; init; } = [];
 
+    /// <summary>The present listing replaces newer copies.</summary>
+    public bool Overwrites { get; init; }
+
+    /// <summary>The periods of which the store knows no write. Release 0.4.0 omits this and the next five properties.</summary>
+    public LostPeriod[] Lost { get => field ?? []; init; }
+
+    /// <summary>The time of the latest change that was read from the log, or of the node's start.</summary>
+    public DateTimeOffset KnownUntil { get; init; }
+
+    /// <summary>The keys that are not sent because the target has newer copies.</summary>
+    public string[] Held { get => field ?? []; init; }
+
+    /// <summary>More keys are held than the list can name.</summary>
+    public bool HasMoreHeld { get; init; }
+
+    /// <summary>The search for newer copies goes on behind this key of the target; null: none is under way.</summary>
+    public string? CheckedKey { get; init; }
+
+    /// <summary>That search skips the objects that the target dates before this time.</summary>
+    public DateTimeOffset CheckedFrom { get; init; }
+
     public string? Error { get; init; }
 
     public long SentVersions { get; init; }
@@ -48,13 +74,58 @@ public sealed record ReplicationCheckpoint
     public long SentDeletes { get; init; }
 
     [JsonIgnore]
-    public bool IsListing => ListedKey is not null || ListedTargetKey is not null;
+    public bool IsListing => ListedKey is not null || ListedTargetKey is not null || CheckedKey is not null;
+
+    [JsonIgnore]
+    public bool IsHolding => Held.Length > 0 || HasMoreHeld;
 
     public static string NameOf(string target) => "replication/state/" + target;
 
     public static ReplicationCheckpoint Of(Document? document) =>
         document?.Decode(static content => JsonSerializer.Deserialize(content.Span, ReplicationJson.Default.ReplicationCheckpoint)!)
         ?? None;
+
+    /// <summary>Returns the first checkpoint of a target. In a restored store, it begins with a search for newer copies.</summary>
+    public static ReplicationCheckpoint Begin(LostPeriod[] restores) => restores.Length == 0 ? None : new()
+    {
+        Lost = restores,
+        CheckedKey = "",
+
+        // The target accepts signatures, so its clock differs by at most 15 minutes.
+        CheckedFrom = restores.Min(period => period.From) is var from && from != default ? from.AddMinutes(-15) : default,
+    };
+
+    /// <summary>Notes the time before a node's start. Only the target can show whether the drives were rolled back in it.</summary>
+    public ReplicationCheckpoint AfterStart(DateTimeOffset started)
+    {
+        DateTimeOffset known = new[] { KnownUntil, CompleteUntil, RulesSince, LogSince }.Max();
+        if (known == default || known >= started)
+        {
+            return this;
+        }
+
+        IEnumerable<LostPeriod> stops = Lost.Where(period => !period.IsRestore).Append(new(known, started, IsRestore: false));
+        return this with { KnownUntil = started, Lost = [.. Lost.Where(period => period.IsRestore), .. stops.TakeLast(MaxStops)] };
+    }
+
+    /// <summary>Shortens those periods, because the store remembers what happened up to a change in its log.</summary>
+    public ReplicationCheckpoint AfterReading(IReadOnlyList<ObjectChange> changes) => changes.Count == 0 ? this : this with
+    {
+        KnownUntil = changes.Select(change => change.Time).Append(KnownUntil).Max(),
+        Lost =
+        [
+            .. Lost.Select(period => period.IsRestore ? period : period with
+            {
+                From = changes.Select(change => change.Time).Where(time => time <= period.To).Append(period.From).Max(),
+            }),
+        ],
+    };
+
+    public ReplicationCheckpoint WithHeld(string key, bool isHeld) =>
+        isHeld == Held.Contains(key) ? this
+        : !isHeld ? this with { Held = Array.FindAll(Held, other => other != key) }
+        : Held.Length < MaxHeld ? this with { Held = [.. Held, key] }
+        : this with { HasMoreHeld = true };
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, ReplicationJson.Default.ReplicationCheckpoint);
 }

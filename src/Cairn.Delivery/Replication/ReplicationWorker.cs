@@ -1,5 +1,8 @@
-using Cairn.Client.S3;
+using Cairn.Objects;
+using Cairn.Objects.Backups;
+using Cairn.Objects.Buckets;
 using Cairn.Objects.Changes;
+using Cairn.Objects.Documents;
 using Cairn.Objects.Listing;
 using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
@@ -16,8 +19,6 @@ namespace Cairn.Delivery.Replication;
 internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets, ReplicaSenders senders, TimeProvider time)
     : IDeliverySender<KeyChange, ReplicaOutcome>
 {
-    private const int ListedAtOnce = 200;
-
     /// <summary>Limits the versions of all quarantined keys together, so that the checkpoint stays small.</summary>
     private const int MostRefusedVersions = 5000;
 
@@ -37,18 +38,21 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
     private ReplicationCheckpoint _state = ReplicationCheckpoint.None;
     private DateTimeOffset _activeAt = time.GetUtcNow();
 
-    // The first step sets these three.
+    // The first step sets these four.
     private DeliveryQueue<KeyChange, ReplicaOutcome> _queue = null!;
     private RemoteTarget _target = null!;
     private ReplicationRule[] _rules = [];
+    private DateTimeOffset _bucketCreated;
 
-    // The log is delivered up to this position. The checkpoint has the same for the two listings.
+    // The log is delivered up to this position. The checkpoint has the same for the listings.
     private long _delivered;
 
     // Reading continues here, ahead of the delivered positions by the pages in the queue. Without a cursor, reading must start over.
     private ChangeCursor? _cursor;
     private string? _listAfter;
     private string? _listTargetAfter;
+    private string? _checkAfter;
+    private bool _isTurnOfCheck;
 
     public int MaxInFlight => IsShared ? _nodes.GetCapacity(KeysPerNode) : KeysPerNode;
 
@@ -74,9 +78,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         string document = ReplicationCheckpoint.NameOf(id);
         if (_saved is null)
         {
-            _queue = targets.GetQueue(id);
-            await _queue.ClearAsync(sender: null, error: null, stopping);
-            _saved = _state = ReplicationCheckpoint.Of((await store.Documents.ReadAsync(document, stopping)).OrNone().Demand());
+            await LoadAsync(target, stopping);
             (_cursor, _delivered) = (null, follower.Position);
         }
 
@@ -104,7 +106,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         }
 
         targets.Progress[id] = new TargetProgress(target, _state, _queue.WaitingSince);
-        if (isPlanned || _state.Error != _saved.Error || _policy.IsSaveDue)
+        if (isPlanned || _state.Error != _saved!.Error || _policy.IsSaveDue)
         {
             if (_state != _saved && !await TrySaveAsync(document, stopping))
             {
@@ -127,15 +129,31 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
 
     public Task<ReplicaOutcome> SendAsync(KeyChange item, CancellationToken stopping)
     {
-        (ReplicaTask task, ReplicationRule[] rules) = (new ReplicaTask(_target, _state.Rules, AddQuarantined(item)), _rules);
-        return IsShared ? _nodes.RunAsync(() => task, SendHereAsync, stopping) : SendHereAsync(null);
+        // A node of release 0.4.0 would take a check for a change.
+        bool isCheck = item.Purpose == KeyPurpose.Check;
+        ReplicationRule[] rules = _rules;
+        SourceHistory history = new(_state.Lost, _bucketCreated, _state.RulesSince);
+        ReplicaTask task = new(_target, _state.Rules, isCheck ? item : AddQuarantined(item), history);
+        return IsShared && !isCheck ? _nodes.RunAsync(() => task, SendHereAsync, stopping) : SendHereAsync(null);
 
-        Task<ReplicaOutcome> SendHereAsync(ReplicaOutcome? earlier) =>
-            senders.SendAsync(task.Target, rules, task.Change, earlier, stopping);
+        Task<ReplicaOutcome> SendHereAsync(ReplicaOutcome? earlier) => senders.SendAsync(task, rules, earlier, stopping);
     }
 
     public ValueTask<(bool IsDone, string? Error)> SettleAsync(KeyChange item, ReplicaOutcome outcome, CancellationToken stopping) =>
         ValueTask.FromResult(Settle(item, outcome));
+
+    private async ValueTask LoadAsync(RemoteTarget target, CancellationToken stopping)
+    {
+        _queue = targets.GetQueue(target.Id);
+        await _queue.ClearAsync(sender: null, error: null, stopping);
+        Document? stored = (await store.Documents.ReadAsync(ReplicationCheckpoint.NameOf(target.Id), stopping)).OrNone().Demand();
+        ObjectResult<BucketDescription> bucket = await store.GetBucketAsync(target.Bucket, stopping);
+        _bucketCreated = bucket.Error == ObjectError.NoSuchBucket ? default : bucket.Demand().Created;
+        _state = stored is null
+            ? ReplicationCheckpoint.Begin(await LostPeriod.ReadRestoresAsync(store.Documents, stopping))
+            : ReplicationCheckpoint.Of(stored).AfterStart(targets.Started);
+        _saved = ReplicationCheckpoint.Of(stored);
+    }
 
     private (bool IsDone, string? Error) Settle(KeyChange change, ReplicaOutcome outcome)
     {
@@ -154,6 +172,12 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         if (outcome.IsPostponed || outcome.Failure is { IsAboutContent: false })
         {
             return (false, outcome.Failure?.Reason);
+        }
+
+        _state = outcome.Failure is null ? _state.WithHeld(change.Key, outcome.IsHeld) : _state;
+        if (change.Purpose == KeyPurpose.Check)
+        {
+            return (true, null);
         }
 
         KeyChange[] refused = Array.FindAll(_state.Refused, other => other.Key != change.Key);
@@ -179,7 +203,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
     {
         _cursor = null;
         await _queue.ClearAsync(this, _state.Error, stopping);
-        (_target, _listAfter, _listTargetAfter) = (target, _state.ListedKey, _state.ListedTargetKey);
+        (_target, _listAfter, _listTargetAfter, _checkAfter) = (target, _state.ListedKey, _state.ListedTargetKey, _state.CheckedKey);
         _delivered = Math.Max(_delivered, follower.Position);
         return new ChangeCursor(store.Changes, follower.Name, _delivered);
     }
@@ -193,10 +217,12 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
     {
         DateTimeOffset now = time.GetUtcNow();
         _activeAt = _activeAt.LimitTo(now);
-        if (_state.CompleteUntil.IsAheadOf(now) || _state.RulesSince.IsAheadOf(now) || _state.ListedFrom.IsAheadOf(now))
+        if (_state.CompleteUntil.IsAheadOf(now) || _state.RulesSince.IsAheadOf(now) || _state.ListedFrom.IsAheadOf(now)
+            || _state.KnownUntil.IsAheadOf(now))
         {
             _state = _state with
             {
+                KnownUntil = _state.KnownUntil.LimitTo(now),
                 CompleteUntil = _state.CompleteUntil.IsAheadOf(now) ? default : _state.CompleteUntil,
                 RulesSince = _state.RulesSince.LimitTo(now),
                 ListedFrom = _state.ListedFrom.LimitTo(now),
@@ -213,9 +239,14 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         bool isAsked = _state.Resyncs != target.Resyncs;
         if (digest == _state.Rules && _state.LogSince == follower.Since && !isAsked)
         {
-            return false;
+            return PlanCheck(isDue: _state is { HasMoreHeld: true, Held: [], IsListing: false });
         }
 
+        // An unfinished listing starts again, and keeps its purpose.
+        bool overwrites = isAsked ? target.OverwritingResync > _state.Resyncs && _state.LogSince != default
+            : _state.Overwrites && (_state.ListedKey ?? _state.ListedTargetKey) is not null;
+        _state = overwrites ? _state with { Lost = [], Held = [], HasMoreHeld = false, CheckedKey = null } : _state;
+        PlanCheck(isDue: _state.IsHolding);
         DateTimeOffset now = _activeAt = time.GetUtcNow();
         DateTimeOffset from = isAsked ? default : hasGap ? _state.CompleteUntil : now;
         bool lists = hasGap || isAsked || _state.ListedKey is not null || rules.Any(rule => rule.SendsExisting);
@@ -225,6 +256,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
             RulesSince = digest == _state.Rules ? _state.RulesSince : now,
             LogSince = follower.Since,
             Resyncs = target.Resyncs,
+            Overwrites = overwrites,
             ListedKey = lists && rules.Length > 0 ? "" : null,
             ListedTargetKey =
                 (hasGap || isAsked || _state.ListedTargetKey is not null) && rules.Any(rule => rule.SendsRemovals) ? "" : null,
@@ -233,6 +265,17 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         };
         _cursor = null;
         return true;
+    }
+
+    /// <summary>Plans a search for newer copies, which names them again.</summary>
+    private bool PlanCheck(bool isDue)
+    {
+        if (isDue)
+        {
+            (_state, _cursor) = (_state with { Held = [], HasMoreHeld = false, CheckedKey = "", CheckedFrom = default }, null);
+        }
+
+        return isDue;
     }
 
     /// <summary>Finds the next keys to send.</summary>
@@ -257,11 +300,19 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
             return true;
         }
 
-        if (cursor.IsIdle)
+        // The search takes turns with the log, so that it does not hold up new writes.
+        _isTurnOfCheck = !_isTurnOfCheck;
+        if (_checkAfter is { } checkedKey && (_isTurnOfCheck || cursor.IsIdle))
         {
-            return false;
+            await CheckTargetAsync(await senders.ConnectAsync(target, stop), rules, checkedKey, stop);
+            return true;
         }
 
+        return !cursor.IsIdle && await ReadLogAsync(target, rules, cursor, stop);
+    }
+
+    private async ValueTask<bool> ReadLogAsync(RemoteTarget target, ReplicationRule[] rules, ChangeCursor cursor, CancellationToken stop)
+    {
         DateTimeOffset asked = time.GetUtcNow();
         ChangePage page = (await cursor.ReadAsync(stop)).Demand();
         if (page.HasGap)
@@ -289,20 +340,43 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
 
         ObjectChange[] own = [.. page.Changes.Where(one => one.Bucket.Value == target.BucketId && rules.Any(rule => rule.Covers(one.Key)))];
         _activeAt = own.Length > 0 ? asked : _activeAt;
+        _state = _state.AfterReading(own);
+        List<KeyChange> changes = [];
+        foreach (ObjectChange one in own)
+        {
+            if (!await IsRewriteAsync(target, one, stop))
+            {
+                changes.Add(one.IsRemoval
+                    ? new(one.Key, [], HasRemoval: true) { RemovedAt = one.Ballot.Time }
+                    : new(one.Key, [one.Version.ToString()], HasRemoval: false));
+            }
+        }
+
         long position = page.Position;
-        Enqueue(
-            own.Select(one => new KeyChange(one.Key, one.IsRemoval ? [] : [one.Version.ToString()], one.IsRemoval)),
-            own.FirstOrDefault()?.Time,
-            () => _delivered = position);
+        Enqueue(changes, own.FirstOrDefault()?.Time, () => _delivered = position);
         cursor.AdvanceTo(position);
         return true;
+    }
+
+    /// <summary>Whether a change is a key rotation or a transition. A version that cannot be read is left to the sender.</summary>
+    private async ValueTask<bool> IsRewriteAsync(RemoteTarget target, ObjectChange change, CancellationToken stopping)
+    {
+        try
+        {
+            return change.IsAmendment
+                && (await store.DescribeAsync(target.Bucket, change.Key, change.Version, stopping)).Value?.WrittenBeforeRewrite < change.Time;
+        }
+        catch (Exception failure) when (ReplicaSender.IsAboutKey(failure))
+        {
+            return false;
+        }
     }
 
     private async ValueTask ListAsync(RemoteTarget target, ReplicationRule[] rules, string after, CancellationToken stopping)
     {
         // A key is sent with all its versions at once, since the oldest must go first.
         List<ObjectDescription> rows = [];
-        VersionQuery query = new() { Bucket = target.Bucket, AfterKey = after, Limit = ListedAtOnce };
+        VersionQuery query = new() { Bucket = target.Bucket, AfterKey = after, Limit = ReplicaSender.ListedAtOnce };
         VersionPage page;
         do
         {
@@ -316,34 +390,43 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         IEnumerable<KeyChange> changes =
             from key in keys
             let covering = rules.Where(rule => rule.Covers(key.Key)).ToArray()
-            let due = key.Where(row => row.Written >= _state.ListedFrom || covering.Any(rule => rule.SendsExisting)).ToArray()
+            let due = key.Where(row => row.WrittenByClient >= _state.ListedFrom || covering.Any(rule => rule.SendsExisting)).ToArray()
             where covering.Length > 0 && due.Length > 0
 
             // The target cannot report the versions behind a delete marker, so every listing would send them again.
             let isHidden = key.First().IsDeleteMarker && covering.Any(rule => rule.SendsMarkers)
             select new KeyChange(key.Key, isHidden ? [] : [.. due.Select(row => row.Version.ToString())], HasRemoval: false);
         string? next = page.NextKey is null ? null : keys[^1].Key;
-        Enqueue(changes, since: null, () => _state = _state with { ListedKey = next });
+        Enqueue(changes.Select(AsListed), since: null, () => _state = _state with { ListedKey = next });
         _listAfter = next;
     }
 
     private async ValueTask ListTargetAsync(ReplicaSender sender, ReplicationRule[] rules, string after, CancellationToken stopping)
     {
-        S3ObjectPage page = await sender.ListAsync(after, ListedAtOnce, stopping);
+        (IEnumerable<string> keys, string? next) = await sender.ListAsync(rules, after, from: default, stopping);
         List<KeyChange> gone = [];
-        IEnumerable<string?> keys = page.Objects.SelectMany(held => rules.Select(rule => rule.FindKeyHere(held.Key)));
-        foreach (string key in keys.OfType<string>().Distinct())
+        foreach (string key in keys)
         {
-            if (key.Length > 0 && await sender.FindAsync(key, null, stopping) is null)
+            if (await sender.FindAsync(key, null, stopping) is null)
             {
-                gone.Add(new KeyChange(key, [], HasRemoval: true));
+                gone.Add(AsListed(new KeyChange(key, [], HasRemoval: true)));
             }
         }
 
-        string? next = page is { ContinuationToken: not null, Objects: [.., var last] } && last.Key != after ? last.Key : null;
         Enqueue(gone, since: null, () => _state = _state with { ListedTargetKey = next });
         _listTargetAfter = next;
     }
+
+    private async ValueTask CheckTargetAsync(ReplicaSender sender, ReplicationRule[] rules, string after, CancellationToken stopping)
+    {
+        (IEnumerable<string> keys, string? next) =
+            rules.Length == 0 ? ([], null) : await sender.ListAsync(rules, after, _state.CheckedFrom, stopping);
+        IEnumerable<KeyChange> checks = keys.Select(key => new KeyChange(key, [], HasRemoval: false) { Purpose = KeyPurpose.Check });
+        Enqueue(checks, since: null, () => _state = _state with { CheckedKey = next });
+        _checkAfter = next;
+    }
+
+    private KeyChange AsListed(KeyChange change) => _state.Overwrites ? change with { Purpose = KeyPurpose.Overwrite } : change;
 
     private void Enqueue(IEnumerable<KeyChange> changes, DateTimeOffset? since, Action finish) =>
         _queue.Add([.. changes.GroupBy(change => change.Key).Select(key => KeyChange.Merge([.. key]))], since, finish);

@@ -15,7 +15,7 @@ public sealed record TargetMetrics(
     {
         WriteEach(CairnMetrics.TargetVersions, one => one.State.SentVersions);
         WriteEach(CairnMetrics.TargetBytes, one => one.State.SentBytes);
-        WriteEach(CairnMetrics.TargetFailing, one => one.State.Error is null ? 0 : 1);
+        WriteEach(CairnMetrics.TargetFailing, one => one.State.Error is null && !one.State.IsHolding ? 0 : 1);
         WriteEach(CairnMetrics.TargetRefused, one => one.State.Refused.Length);
         WriteEach(CairnMetrics.TargetBehind, one => Math.Max(0, (Now - one.WaitingSince)?.TotalSeconds ?? 0));
         writer.Begin(CairnMetrics.TargetNodeVersions);

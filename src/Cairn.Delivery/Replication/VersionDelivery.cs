@@ -58,8 +58,8 @@ public static class VersionDelivery
         ObjectStore store, string target, ObjectDescription version, CancellationToken cancellationToken)
     {
         DateTimeOffset now = store.Jobs.All.Time.GetUtcNow();
-        DateTimeOffset logged = version.Written + ReplicationWorker.LogDelay;
-        return (logged < now || version.Written.IsAheadOf(now))
+        DateTimeOffset logged = version.WrittenByClient + ReplicationWorker.LogDelay;
+        return (logged < now || version.WrittenByClient.IsAheadOf(now))
             && (await store.Changes.ListFollowersAsync(cancellationToken)).Value
                 ?.FirstOrDefault(follower => follower.Name == TargetFollowers.Prefix + target) is { } follower
             && (await store.Changes.PeekAsync(follower.Position, cancellationToken)).Value is { HasGap: false } next
@@ -92,7 +92,11 @@ public static class VersionDelivery
             {
                 var state = ReplicationCheckpoint.Of(
                     (await store.Documents.FindAsync(ReplicationCheckpoint.NameOf(target.Id), cancellationToken)).Document);
-                found.Add(state.Arrived.Contains(ReplicaMark.Of(target, rule, version).Id) ? new(target.Id, Completed)
+
+                // The expiry of a held key would delete its newer copy.
+                found.Add(state.Held.Contains(version.Key) ? new(target.Id, Failed, MayBeOwed: true)
+                    : state.HasMoreHeld || state.CheckedKey is not null ? new(target.Id, Pending, MayBeOwed: true)
+                    : state.Arrived.Contains(ReplicaMark.Of(target, rule, version).Id) ? new(target.Id, Completed)
                     : state.Rules != ReplicationDocument.DigestOf(rules) ? new(target.Id, Pending, MayBeOwed: true)
                     : Judge(target, rule, state, version));
             }
@@ -103,15 +107,15 @@ public static class VersionDelivery
 
     private static TargetStatus Judge(RemoteTarget target, ReplicationRule rule, ReplicationCheckpoint state, ObjectDescription version)
     {
-        bool isExisting = version.Written < state.RulesSince && !rule.SendsExisting;
-        bool isComplete = version.Written < state.CompleteUntil && !state.IsListing;
+        bool isExisting = version.WrittenByClient < state.RulesSince && !rule.SendsExisting;
+        bool isComplete = version.WrittenByClient < state.CompleteUntil && !state.IsListing;
         string? status = state.Refused.Any(refused => refused.Key == version.Key) ? Failed
             : isExisting ? null
             : isComplete ? Completed
             : Pending;
 
         // A version that is older than the present rules may still wait in the log, because the former ones covered it too.
-        bool isBeforeLog = isExisting && version.Written < state.LogSince && !state.IsListing;
+        bool isBeforeLog = isExisting && version.WrittenByClient < state.LogSince && !state.IsListing;
         bool isRefused = IsRefused(state, version);
         return new(target.Id, status, isRefused || !(isComplete || isBeforeLog), !isRefused && state is { Error: null, IsListing: false });
     }

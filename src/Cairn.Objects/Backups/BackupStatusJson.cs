@@ -4,4 +4,5 @@ namespace Cairn.Objects.Backups;
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(BackupStatus))]
+[JsonSerializable(typeof(LostPeriod[]))]
 internal sealed partial class BackupStatusJson : JsonSerializerContext;

@@ -109,7 +109,7 @@ internal sealed class VersionExpiry(ObjectWrites writes, BucketWrites buckets)
     private static RegisterDraft Relabel(RegisterValue version, string label)
     {
         VersionRecord record = VersionRecordCodec.Decode(version, withParts: true);
-        return VersionDrafts.Change(version, record with { Fields = record.Fields.WithClassLabel(label) });
+        return VersionDrafts.Rewrite(version, record with { Fields = record.Fields.WithClassLabel(label) });
     }
 
     private static RegisterDraft DraftOf(BucketDescription bucket, LifecycleVerdict verdict) =>

@@ -176,7 +176,7 @@ internal sealed class RotationVisitor(
         RotationPlan plan, PassedObject passed, VersionId version, CancellationToken cancellationToken)
     {
         RegisterKey register = RegisterNames.OfObject(passed.Bucket.Id, passed.Key);
-        ObjectResult<ObjectDescription> changed = await changer.ChangeAsync(
+        ObjectResult<ObjectDescription> changed = await changer.RewriteAsync(
             passed.Bucket,
             passed.Key,
             version,

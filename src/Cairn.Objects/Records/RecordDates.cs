@@ -1,3 +1,4 @@
+using System.Numerics;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Primitives.Clocks;
@@ -38,6 +39,21 @@ internal static class RecordDates
     public static DateTimeOffset GetChanged(RegisterValue version) =>
         Find(version.Body.Span, RecordFields.ChangedNumber) ?? VersionRecordCodec.GetWritten(version).Time;
 
+    /// <summary>Returns the time of the last change by a client if the store has rewritten the version since, or null.</summary>
+    public static DateTimeOffset? FindClientChanged(RegisterValue version) => Find(version.Body.Span, RecordFields.ClientChangedNumber);
+
+    /// <summary>Does the same, but recognizes the field that release 0.4.0 leaves in place when it changes the tags.</summary>
+    public static DateTimeOffset? FindClientChanged(VersionRecord record) =>
+        record.Fields.TryFind(RecordFields.ClientChangedNumber, out ReadOnlySpan<byte> field)
+        && RecordFields.FindDate(record.Fields.Encoded, RecordFields.ClientChangedNumber) is { } date
+        && field.SequenceEqual(EncodeClientChange(date, record))
+            ? date
+            : null;
+
+    /// <summary>Returns the fields for a rewrite by the store, which keep the time of the last change by a client.</summary>
+    public static RecordFields KeepClientChanged(RegisterValue version, VersionRecord record) => record.Fields.WithoutLastWrite()
+        .With(RecordFields.ClientChangedNumber, EncodeClientChange(FindClientChanged(record) ?? GetChanged(version), record));
+
     /// <summary>Returns a draft that records the present time.</summary>
     /// <param name="space">The kind of record.</param>
     /// <param name="draft">The draft.</param>
@@ -62,6 +78,20 @@ internal static class RecordDates
         date is { } created && Find(draft.Body.Span, RecordFields.CreatedNumber) is null
             ? With(draft, RecordFields.CreatedNumber, created)
             : draft;
+
+    private static byte[] EncodeClientChange(DateTimeOffset date, VersionRecord record)
+    {
+        uint checksum = 0;
+        foreach (char letter in record.Tags.SelectMany(tag => $"{tag.Key}\0{tag.Value}\0"))
+        {
+            checksum = BitOperations.Crc32C(checksum, (ushort)letter);
+        }
+
+        ByteWriter writer = new(stackalloc byte[16], canGrow: true);
+        writer.Number(date.ToUnixTimeMilliseconds());
+        writer.Number(checksum);
+        return writer.Detach();
+    }
 
     private static DateTimeOffset? Find(ReadOnlySpan<byte> record, int number)
     {

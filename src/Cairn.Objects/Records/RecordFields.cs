@@ -18,7 +18,7 @@ namespace Cairn.Objects.Records;
 internal sealed class RecordFields
 {
     /// <summary>The fields that hold dates. See RecordDates.</summary>
-    public const int CreatedNumber = 14, ChangedNumber = 16;
+    public const int CreatedNumber = 14, ChangedNumber = 16, ClientChangedNumber = 44;
 
     private const int OriginNumber = 2;
     private const int BirthNumber = 4;
@@ -34,6 +34,7 @@ internal sealed class RecordFields
     private const int EncryptionNumber = 37;
     private const int KeyLabelNumber = 38;
     private const int LoggedBucketNumber = 40;
+    private const int CopiedMarkNumber = 42;
 
     private readonly byte[] _encoded;
 
@@ -76,6 +77,9 @@ internal sealed class RecordFields
 
     /// <summary>As ConflictEntry.BucketId.</summary>
     public string? LoggedBucket => FindText(_encoded, LoggedBucketNumber);
+
+    /// <summary>As ObjectDescription.HasCopiedMark.</summary>
+    public bool HasCopiedMark => TryFind(CopiedMarkNumber, out _);
 
     /// <summary>As UploadDescription.Initiator.</summary>
     public string? Initiator => FindText(_encoded, InitiatorNumber);
@@ -159,8 +163,10 @@ internal sealed class RecordFields
     /// </summary>
     public RecordFields WithWritten(Ballot? written) => WithBallot(WrittenNumber, written);
 
-    /// <summary>Removes the ballot and the date of the last write, as every change except re-encoding must.</summary>
-    public RecordFields WithoutLastWrite() => With(ChangedNumber, null).WithWritten(null);
+    /// <summary>Removes the ballot and the dates of the last write, as every change except re-encoding must.</summary>
+    public RecordFields WithoutLastWrite() => With(ChangedNumber, null).With(ClientChangedNumber, null).WithWritten(null);
+
+    public RecordFields WithCopiedMark() => With(CopiedMarkNumber, []);
 
     /// <summary>Records the bucket to which an entry of the conflict log belongs. Null removes the field.</summary>
     public RecordFields WithLoggedBucket(BucketId? bucket) => WithText(LoggedBucketNumber, bucket?.ToString());

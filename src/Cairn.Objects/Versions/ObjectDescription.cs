@@ -35,6 +35,15 @@ public sealed record ObjectDescription
     /// <summary>When its record was last written: with the version, or for other tags or locks.</summary>
     public DateTimeOffset Written { get; init; }
 
+    /// <summary>The former value of Written if the last write was a key rotation or a transition, and otherwise null.</summary>
+    public DateTimeOffset? WrittenBeforeRewrite { get; init; }
+
+    /// <summary>When a client last wrote the version, or changed its tags or locks.</summary>
+    public DateTimeOffset WrittenByClient => WrittenBeforeRewrite ?? Written;
+
+    /// <summary>The metadata has the mark of a replica only because a client has copied it. Listings leave this out.</summary>
+    public bool HasCopiedMark { get; init; }
+
     /// <summary>Bytes.</summary>
     public long Size { get; init; }
 

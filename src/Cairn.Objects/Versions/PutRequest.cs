@@ -41,6 +41,9 @@ public sealed record PutRequest
     /// <summary>It is kept only in a store that has a change log, because only events show it.</summary>
     public WriteMethod Method { get; init; }
 
+    /// <summary>As in ObjectDescription.HasCopiedMark.</summary>
+    public bool HasCopiedMark { get; init; }
+
     /// <summary>Null: what the bucket gives to new versions.</summary>
     public Retention? Retention { get; init; }
 

@@ -12,6 +12,7 @@ internal static class RequestFields
         RecordFields fields = request.Acl is null ? RecordFields.None : RecordFields.None.WithAcl(request.Acl);
         fields = request.Owner is null ? fields : fields.WithOwner(request.Owner);
         fields = request.Method == WriteMethod.Put ? fields : fields.WithMethod(request.Method);
+        fields = request.HasCopiedMark ? fields.WithCopiedMark() : fields;
         fields = request.Origin is null ? fields : fields.WithOrigin(request.Origin.Id);
         fields = request.HasClassLabel ? fields.WithClassLabel(request.StorageClass) : fields;
         return request.HasLock ? fields.WithRetention(request.Retention).WithLegalHold(request.LegalHold) : fields;
@@ -33,11 +34,12 @@ internal static class RequestFields
             request = request with { Method = WriteMethod.Put };
         }
 
-        if (request is { Acl: null, Owner: null, Initiator: null } || await requirement.AllowsFieldsAsync(cancellationToken))
+        if (request is { Acl: null, Owner: null, Initiator: null, HasCopiedMark: false }
+            || await requirement.AllowsFieldsAsync(cancellationToken))
         {
             return request;
         }
 
-        return request.Acl is null ? request with { Owner = null, Initiator = null } : null;
+        return request.Acl is null ? request with { Owner = null, Initiator = null, HasCopiedMark = false } : null;
     }
 }

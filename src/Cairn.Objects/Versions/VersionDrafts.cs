@@ -8,14 +8,12 @@ namespace Cairn.Objects.Versions;
 internal static class VersionDrafts
 {
     /// <summary>A new record for an existing version, which keeps its birth and its data.</summary>
-    public static RegisterDraft Change(RegisterValue version, VersionRecord record) => new()
-    {
-        Slot = version.Slot,
-        KeepsBirth = true,
-        Body = VersionRecordCodec.Encode(record with { Fields = record.Fields.WithoutLastWrite() }),
-        Data = version.Data,
-        DataShards = MostDataShards(record.Pieces),
-    };
+    public static RegisterDraft Change(RegisterValue version, VersionRecord record) =>
+        Keep(version, record with { Fields = record.Fields.WithoutLastWrite() });
+
+    /// <summary>The same for a change that the store makes by itself, such as a key rotation. Replication rules ignore it.</summary>
+    public static RegisterDraft Rewrite(RegisterValue version, VersionRecord record) =>
+        Keep(version, record with { Fields = RecordDates.KeepClientChanged(version, record) });
 
     /// <summary>The write quorum must be able to restore every piece, so the one with the most data shards decides.</summary>
     public static int MostDataShards(IReadOnlyList<DataPiece> pieces)
@@ -28,4 +26,13 @@ internal static class VersionDrafts
 
         return most;
     }
+
+    private static RegisterDraft Keep(RegisterValue version, VersionRecord record) => new()
+    {
+        Slot = version.Slot,
+        KeepsBirth = true,
+        Body = VersionRecordCodec.Encode(record),
+        Data = version.Data,
+        DataShards = MostDataShards(record.Pieces),
+    };
 }

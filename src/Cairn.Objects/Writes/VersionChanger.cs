@@ -30,11 +30,29 @@ internal sealed class VersionChanger(ObjectWrites writes, BucketWrites buckets)
     }
 
     /// <summary>The same for one life of a bucket, with a change that also sees which version it is.</summary>
-    public async ValueTask<ObjectResult<ObjectDescription>> ChangeAsync(
+    public ValueTask<ObjectResult<ObjectDescription>> ChangeAsync(
         BucketDescription bucket,
         string key,
         VersionId? version,
         Func<FoundVersion, ObjectResult<VersionRecord>> change,
+        CancellationToken cancellationToken) =>
+        WriteAsync(bucket, key, version, change, VersionDrafts.Change, cancellationToken);
+
+    /// <summary>The same for a change that the store makes by itself.</summary>
+    public ValueTask<ObjectResult<ObjectDescription>> RewriteAsync(
+        BucketDescription bucket,
+        string key,
+        VersionId version,
+        Func<FoundVersion, ObjectResult<VersionRecord>> change,
+        CancellationToken cancellationToken) =>
+        WriteAsync(bucket, key, version, change, VersionDrafts.Rewrite, cancellationToken);
+
+    private async ValueTask<ObjectResult<ObjectDescription>> WriteAsync(
+        BucketDescription bucket,
+        string key,
+        VersionId? version,
+        Func<FoundVersion, ObjectResult<VersionRecord>> change,
+        Func<RegisterValue, VersionRecord, RegisterDraft> toDraft,
         CancellationToken cancellationToken)
     {
         ObjectDescription? inTheWay = null;
@@ -57,7 +75,7 @@ internal sealed class VersionChanger(ObjectWrites writes, BucketWrites buckets)
                 {
                     ObjectResult<VersionRecord> changed = change(new FoundVersion(target, record));
                     return changed.IsOk
-                        ? MutationDecision.Accept(VersionDrafts.Change(target, changed.Value) with { IsRepeatable = true })
+                        ? MutationDecision.Accept(toDraft(target, changed.Value) with { IsRepeatable = true })
                         : MutationDecision.Stop(changed.Error);
                 }
 

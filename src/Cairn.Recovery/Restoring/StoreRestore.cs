@@ -4,6 +4,7 @@ using Cairn.Objects;
 using Cairn.Objects.Backups;
 using Cairn.Objects.Changes;
 using Cairn.Objects.Engine.Data;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
 using Cairn.Recovery.Format;
 using Cairn.Security.Identities;
@@ -91,6 +92,10 @@ internal sealed class StoreRestore(RecoveryNode node, SavedStore saved, BackupPr
         // The saved list of keys may not cover the versions that came from other sites.
         ObjectError requested = await MasterKeySurvey.RequestAsync(node.Store.Documents, node.Environment, cancellationToken);
         new ObjectResult<bool>(requested, true).Demand();
+
+        // A version that the backup lacks may be of any age. Replication starts with the followers, and must know the period by then.
+        DateTimeOffset from = progress.FailureCount + saved.Point.FailureCount > 0 ? default : saved.Point.Time.LimitTo(node.Now);
+        await new LostPeriod(from, node.Now, IsRestore: true).AddToRestoresAsync(node.Store.Documents, cancellationToken);
         await RestoreFollowersAsync(manifest, cancellationToken);
     }
 

@@ -1,3 +1,4 @@
+using Cairn.Delivery.Replication;
 using Cairn.Http.Errors;
 using Cairn.Http.Targets;
 using Cairn.Http.Xml;
@@ -72,6 +73,7 @@ internal static class ObjectWrite
             Quota = call.Quota,
             Key = call.Key,
             Metadata = metadata,
+            HasCopiedMark = ReplicaMark.FindText(metadata) is not null && !IsDelivery(call),
             Tags = tags,
             Acl = acl,
             Owner = owner == call.BucketOwner ? null : owner.Id,
@@ -110,4 +112,9 @@ internal static class ObjectWrite
             ? await EncryptionHeaders.RequireSupportAsync(call) ?? error.ToS3()
             : await ObjectAcl.ToErrorAsync(call, error);
     }
+
+    // The rules of release 0.4.0 name no kind. Unlike S3 clients, they send no User-Agent.
+    private static bool IsDelivery(S3Call call) => call.Header(ReplicaMark.KindHeader) is { } kind
+        ? kind == ReplicaMark.Delivery
+        : call.IsReplication || call.Request.Headers.UserAgent.Count == 0;
 }

@@ -1,3 +1,4 @@
+using Cairn.Delivery.Replication;
 using Cairn.Http.Bodies;
 using Cairn.Http.Errors;
 using Cairn.Http.Xml;
@@ -106,8 +107,11 @@ internal static class CopyObject
         await call.PaceAsync(current.Size);
         for (int attempt = 1; ; attempt++)
         {
+            bool hasMark = ReplicaMark.FindText(request.ReplaceMetadata ? request.Destination.Metadata : current.Metadata) is not null;
             CopyRequest exact = request with
             {
+                Destination = request.Destination with { HasCopiedMark = hasMark },
+
                 // The answer names the version, so no other may be copied.
                 SourceVersion = current.IsVersioned ? current.Version : source.Version,
                 ExpectedSourceETag = current.ETag,

@@ -275,7 +275,7 @@ public static class CairnMetrics
         "cairn_replication_sent_bytes_total", "Size of the versions delivered to a replication target.");
 
     public static readonly MetricFamily TargetFailing = Gauge(
-        "cairn_replication_failing", "1 while nothing can be sent to a replication target.");
+        "cairn_replication_failing", "1 while nothing can be sent to a replication target, or while it has newer copies.");
 
     public static readonly MetricFamily TargetRefused = Gauge(
         "cairn_replication_refused_keys", "Object keys that a replication target has rejected and that will be retried.");

@@ -10,7 +10,7 @@ internal sealed record StoredFile(string Path, byte[] Content, UnixFileMode Mode
     public string Name => System.IO.Path.GetFileName(Path);
 
     /// <summary>The name of its drive, or that of the state folder.</summary>
-    public string Place => Path[..Path.IndexOf('/', StringComparison.Ordinal)];
+    public string Place => Path.Split('/', 2)[0];
 
     /// <summary>Its length, without the zeros ahead of a log.</summary>
     public int UsedBytes => Kind.Role == FileRole.Log ? Content.AsSpan().TrimEnd((byte)0).Length : Content.Length;

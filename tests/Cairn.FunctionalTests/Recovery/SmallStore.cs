@@ -54,6 +54,7 @@ internal sealed class SmallStore(ApiParts parts, Uri address, IAsyncDisposable[]
         {
             ["CAIRN_ADDRESS"] = "127.0.0.1:0",
             ["CAIRN_CONSOLE_ADDRESS"] = "off",
+            ["CAIRN_AWS_LABELS"] = "on",
             ["CAIRN_MASTER_KEY"] = "key:" + Convert.ToBase64String(new byte[32]),
         };
         Directory.CreateDirectory(folder);
@@ -132,7 +133,7 @@ internal sealed class SmallStore(ApiParts parts, Uri address, IAsyncDisposable[]
     public async ValueTask DisposeAsync()
     {
         Client.Dispose();
-        foreach (IAsyncDisposable part in owned)
+        foreach (IAsyncDisposable part in Interlocked.Exchange(ref owned, []))
         {
             await part.DisposeAsync();
         }

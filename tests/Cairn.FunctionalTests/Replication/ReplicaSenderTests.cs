@@ -61,7 +61,7 @@ public sealed class ReplicaSenderTests(S3Server server) : IClassFixture<S3Server
             await source.PutObjectAsync(bucket, key, new byte[LargeBytes], Token);
             ReplicaOutcome outcome = new();
             KeyChange change = new(key, ["null"], HasRemoval: false) { Error = error };
-            await sender.SendAsync(ReplicationDocument.Read(Rules), change, outcome, stop.Token);
+            await sender.SendAsync(ReplicationDocument.Read(Rules), change, SourceHistory.None, outcome, stop.Token);
             return outcome;
         }
     }

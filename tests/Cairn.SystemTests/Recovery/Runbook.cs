@@ -5,20 +5,18 @@ using Cairn.SystemTests.Harness;
 
 namespace Cairn.SystemTests.Recovery;
 
-/// <summary>Follows one section of docs/operate/recovery.md on real nodes, and compares the output.</summary>
+/// <summary>Follows one section of a page on recovery on real nodes, and compares the output.</summary>
 /// <remarks>
 /// Method: each line runs in a new shell, once for each node that the comment above it names. A node's folder stands
 /// for /mnt, its port for its host name, and its process for the service. An ID in the page stands for the real ID
 /// that an earlier command printed in its place. A command that only observes is repeated until its output matches.
 /// Not checked: systemd, mounts, the owners of files, and commands outside the blocks.
 /// </remarks>
-internal sealed partial class Runbook(IReadOnlyList<ProcessNode> nodes)
+internal sealed partial class Runbook(IReadOnlyList<ProcessNode> nodes, IReadOnlyList<PageStep> steps)
 {
     private static readonly TimeSpan ObservationTimeout = TimeSpan.FromMinutes(5);
 
     private readonly Dictionary<string, string> _ids = [];
-
-    public static IReadOnlyList<PageStep> Steps { get; } = PageStep.ReadAll("docs/operate/recovery.md");
 
     public static Task<ProgramResult> RunAsync(ProcessNode host, string command)
     {
@@ -34,8 +32,8 @@ internal sealed partial class Runbook(IReadOnlyList<ProcessNode> nodes)
 
     public async Task FollowAsync(string section)
     {
-        Assert.Contains(Steps, step => step.Section == section);
-        foreach (PageStep step in Steps.Where(step => step.Section == section))
+        Assert.Contains(steps, step => step.Section == section);
+        foreach (PageStep step in steps.Where(step => step.Section == section))
         {
             var clock = Stopwatch.StartNew();
             string output = await RunBlockAsync(step);
@@ -128,6 +126,6 @@ internal sealed partial class Runbook(IReadOnlyList<ProcessNode> nodes)
     [GeneratedRegex("[0-9a-f]{16,}")]
     private static partial Regex Id();
 
-    [GeneratedRegex(@"\A(#.*\n)?(journalctl .*|cairn admin (verdict|lost list) .*|cairn cluster reform --node \S+)\z")]
+    [GeneratedRegex(@"\A(#.*\n)?(journalctl .*|cairn admin (verdict|lost list|replication status) .*|cairn cluster reform --node \S+)\z")]
     private static partial Regex Observation();
 }

@@ -10,6 +10,8 @@ namespace Cairn.SystemTests.Recovery;
 [Trait("suite", "interop")]
 public sealed class RunbookTests : IAsyncDisposable
 {
+    private static readonly IReadOnlyList<PageStep> Steps = PageStep.ReadAll("docs/operate/recovery.md");
+
     private ProcessCluster? _cluster;
     private StoredObjects _objects = null!;
 
@@ -17,7 +19,7 @@ public sealed class RunbookTests : IAsyncDisposable
 
     [Fact]
     public void Every_section_has_a_test() =>
-        Assert.All(Runbook.Steps, step => Assert.NotNull(GetType().GetMethod(step.Section.Replace(' ', '_'))));
+        Assert.All(Steps, step => Assert.NotNull(GetType().GetMethod(step.Section.Replace(' ', '_'))));
 
     [Fact]
     public async Task A_drive_has_failed()
@@ -166,7 +168,7 @@ public sealed class RunbookTests : IAsyncDisposable
         (await Runbook.RunAsync(Nodes[0], $"cairn admin heal --endpoint {Nodes[0].Endpoint}")).ExitCode == 0);
 
     private Task FollowAsync() =>
-        new Runbook(Nodes).FollowAsync(TestContext.Current.TestMethod!.MethodName.Replace('_', ' '));
+        new Runbook(Nodes, Steps).FollowAsync(TestContext.Current.TestMethod!.MethodName.Replace('_', ' '));
 
     private async Task RecoverAsync()
     {

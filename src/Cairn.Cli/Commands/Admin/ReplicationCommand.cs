@@ -18,13 +18,7 @@ internal static class ReplicationCommand
         BuildAdd(),
         BuildRules(),
         BuildStatus(),
-        NamedCommand.Build(
-            "replication resync",
-            "Compares a bucket with a target, and sends the objects that match the replication rules and differ on the target.",
-            Arn,
-            "Started a resync with",
-            static (client, arn, token) => client.ResyncRemoteTargetAsync(arn, token),
-            "ARN"),
+        BuildResync(),
         NamedCommand.Build(
             "replication remove",
             "Removes a target that no rule refers to. The objects on the target are kept.",
@@ -108,6 +102,31 @@ internal static class ReplicationCommand
         return command;
     }
 
+    private static CommandWithExamples BuildResync()
+    {
+        Argument<string> arn = NamedCommand.Name("ARN");
+        Option<bool> overwrite = new("--overwrite")
+        {
+            Description = "Also replaces or deletes the copies that are newer than a restored state. They may be the only ones.",
+        };
+        var command = new CommandWithExamples(
+            "resync",
+            "Compares a bucket with a target, and sends the objects that match the replication rules and differ on the target.",
+            [new("Through any node", $"cairn admin replication resync {Arn} --endpoint http://node1:9000")])
+        {
+            arn, overwrite,
+        };
+        ReportedAction.Set(command, "admin replication resync", async (parsed, client, cancellationToken) =>
+        {
+            string name = parsed.GetRequiredValue(arn);
+            await (parsed.GetValue(overwrite)
+                ? client.OverwriteRemoteTargetAsync(name, cancellationToken)
+                : client.ResyncRemoteTargetAsync(name, cancellationToken));
+            return $"Started a resync with {name}";
+        });
+        return command;
+    }
+
     private static CommandWithExamples BuildStatus()
     {
         Option<bool> json = NamedCommand.Json();
@@ -154,6 +173,19 @@ internal static class ReplicationCommand
             foreach ((string key, string reason) in target.Refused)
             {
                 output.WriteLine($"{target.Address} is missing {SafeText.Of(key)}: {SafeText.Of(reason)}");
+            }
+
+            foreach (string key in target.HeldKeys)
+            {
+                output.WriteLine($"{target.Address} has a newer copy of {SafeText.Of(key)}");
+            }
+
+            if (target.HeldKeys.Count > 0 || target.HasMoreHeldKeys)
+            {
+                output.WriteLine($"{(target.HasMoreHeldKeys ? "These and more" : "These")} keys are held back, "
+                    + "because their copies may be the only ones of writes that this store has lost.");
+                output.WriteLine($"  To keep a copy, bring it back: cairn cp {target.Address}/KEY s3://{target.Bucket}/KEY");
+                output.WriteLine($"  To discard the rest: cairn admin replication resync {target.Arn} --overwrite");
             }
         }
     }
