@@ -45,6 +45,83 @@ public sealed class TableScenarioTests
         Assert.Equal(6, (await busy.ReadAllAsync()).Count);
     });
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_limit_of_producers_ends_after_a_day_without_flushes_and_despite_restarts(bool wasFlushed) => _world.Run(async () =>
+    {
+        SimTableNode node = Start("node");
+        await WriteAsync(node, "first");
+        await node.RunAsync(tables => tables.FoldAsync("t", default));
+        TableRoots roots = NewCore().Roots;
+        string lanes = JsonText.EncodeText(Enumerable.Range(0, TableLimits.Lanes).ToDictionary(job => $"p-job{job}", _ => 1));
+        await roots.EditAsync((await ReadStateAsync()).Id, table => roots.Edit(table).SetProperty(TableProperties.Folded, lanes), default);
+
+        // Without a flush, the table is as an older release leaves it, and the first refusal starts the day.
+        if (wasFlushed)
+        {
+            await ProduceAsync(node, "job1", 2);
+        }
+        else
+        {
+            await Assert.ThrowsAsync<TableException>(() => ProduceAsync(node, "new", 1));
+        }
+
+        await PassHoursAsync(23);
+        Assert.Equal(TableError.Busy, (await Assert.ThrowsAsync<TableException>(() => ProduceAsync(node, "new", 1))).Error);
+        await ProduceAsync(node, "job0", 2);
+        await PassHoursAsync(2);
+        Assert.False((await ProduceAsync(node, "new", 1)).IsRepeat);
+        Assert.True((await ProduceAsync(node, "job0", 2)).IsRepeat);
+
+        async Task PassHoursAsync(int hours)
+        {
+            await _world.DelayAsync(TimeSpan.FromMinutes(2));
+            _world.Root.Time.Skew += TimeSpan.FromHours(hours);
+            node.Restart();
+            node.Process.Time.Skew = _world.Root.Time.Skew;
+        }
+    });
+
+    [Fact]
+    public void An_active_producer_can_send_removed_batches_again_days_after_a_restore() => _world.Run(async () =>
+    {
+        SimTableNode node = Start("node");
+        await ProduceAsync(node, "app", 1);
+        string backup = (await node.RunAsync(tables => tables.Backups.BackUpAsync(default))).Name;
+        await ProduceAsync(node, "app", 2);
+        await node.RunAsync(tables => tables.Restores.RestoreAsync(new() { BackupFile = backup, Overwrites = true }, default));
+        for (int batch = 3; batch < 6; batch++)
+        {
+            await ProduceAsync(node, "app", batch);
+            await _world.DelayAsync(TimeSpan.FromHours(13));
+        }
+
+        Assert.False((await ProduceAsync(node, "app", 2)).IsRepeat);
+        Assert.Equal(5, (await node.ReadAllAsync()).Count);
+    });
+
+    [Fact]
+    public void A_writer_never_finds_the_name_free_while_a_restore_replaces_its_table() => _world.Run(async () =>
+    {
+        (SimTableNode writer, SimTableNode restorer) = (Start("writer"), Start("restorer"));
+        await WriteAsync(writer, "saved");
+        string backup = (await restorer.RunAsync(tables => tables.Backups.BackUpAsync(default))).Name;
+        await restorer.RunAsync(tables => tables.Definitions.DropAsync("t", cascade: false, default));
+        await WriteAsync(writer, "later");
+        Task restoring =
+            restorer.RunAsync(tables => tables.Restores.RestoreAsync(new() { BackupFile = backup, Overwrites = true }, default));
+        while (!restoring.IsCompleted)
+        {
+            Assert.NotNull(await NewCore().Names.FindAsync(TableName.Parse("t"), default));
+            await _world.DelayAsync(TimeSpan.FromMilliseconds(0.1));
+        }
+
+        await restoring;
+        await WriteAsync(writer, "tail");
+        Assert.Equal(["saved", "tail"], (await restorer.ReadAllAsync()).Select(row => row.Id));
+    });
+
     [Fact]
     public void Replaced_files_go_when_no_snapshot_or_backup_needs_them() => _world.Run(async () =>
     {
@@ -297,6 +374,9 @@ public sealed class TableScenarioTests
         await Assert.ThrowsAsync<FileGoneException>(() => reader.Snapshots.ReadEntriesAsync(
             seen[^2].State.Metadata, seen[^2].Files.Manifests[0].Manifest, CancellationToken.None));
     });
+
+    private static Task<WriteReceipt> ProduceAsync(SimTableNode node, string producer, int batch) => node.RunAsync(tables =>
+        tables.Writes.WriteAsync("t", [new($"{producer}{batch}", null, "{\"value\":1}"u8.ToArray())], new(producer, batch), default));
 
     private SimTableNode Start(string id) => new(_world, _store, new TableOptions { NodeId = id, BackupInterval = null });
 

@@ -327,7 +327,15 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
             LowerBounds = lower,
             UpperBounds = upper,
         };
-        await store.UploadAsync(file.Key, local, cancellationToken);
+        if (target.MovesRows || file.IsDeletes)
+        {
+            await store.UploadBeyondQuotaAsync(file.Key, local, cancellationToken);
+        }
+        else
+        {
+            await store.UploadAsync(file.Key, local, cancellationToken);
+        }
+
         cache.Adopt(file, worker.OutputPath);
         _written.Add(file);
     }

@@ -11,6 +11,7 @@ public sealed class TableBackups
 {
     // A backup is held in memory, and listing the backups reads several at once.
     private const int MaxViewBytes = 4 << 20;
+    private const int MaxStateBytes = 16 << 20;
 
     private readonly TableCore _core;
     private readonly Folder _folder;
@@ -24,7 +25,7 @@ public sealed class TableBackups
     public async Task<BackupDescription> BackUpAsync(CancellationToken cancellationToken)
     {
         string name = BackupName.Of(_core.Time.GetUtcNow());
-        List<BackupEntry> entries = [];
+        List<(BackupEntry, SavedTable)> entries = [];
         foreach (TableState table in await ListTablesAsync(cancellationToken))
         {
             try
@@ -38,7 +39,7 @@ public sealed class TableBackups
             }
         }
 
-        byte[] content = BackupFile.Encode(_core.Parts.Options.NodeId, entries, await ReadViewsAsync(entries, cancellationToken));
+        byte[] content = JsonText.Encode(await AssembleAsync(entries, cancellationToken));
         await _core.Parts.PutPatientlyAsync(StoreKeys.Backups + name, content, PutCondition.None, cancellationToken);
         return new BackupDescription(name, _core.Parts.Options.NodeId, BackupName.FindTime(name)!.Value, content.Length);
     }
@@ -119,7 +120,7 @@ public sealed class TableBackups
         Offsets = state.Metadata.Properties.GetValueOrDefault(TableProperties.Offsets),
     };
 
-    private async Task<BackupEntry> TagAsync(TableState table, string tag, CancellationToken cancellationToken)
+    private async Task<(BackupEntry, SavedTable)> TagAsync(TableState table, string tag, CancellationToken cancellationToken)
     {
         // A commit whose response was lost returns a later state, whose offsets do not belong to the tagged snapshot.
         TableState tagged = table;
@@ -128,7 +129,30 @@ public sealed class TableBackups
             tagged = newest;
             return newest.Metadata.Current is { } current ? _core.Roots.Edit(newest).SetRef(tag, current.Id) : null;
         }, cancellationToken);
-        return EntryOf(tagged) with { Metadata = (committed ?? tagged).Root.Metadata };
+        return (EntryOf(tagged) with { Metadata = (committed ?? tagged).Root.Metadata }, SavedTable.Of(tagged));
+    }
+
+    private async Task<BackupFile> AssembleAsync(
+        List<(BackupEntry Entry, SavedTable State)> tables, CancellationToken cancellationToken)
+    {
+        List<SavedTable> states = [];
+        int sizeBytes = 0;
+        foreach ((BackupEntry entry, SavedTable state) in tables)
+        {
+            if (sizeBytes + state.Content.Length > MaxStateBytes)
+            {
+                _core.NoteFailure(TableJobs.Backup, $"Backing up the properties of the table {entry.Name}", TableException.Invalid(
+                    $"A backup can hold at most {MaxStateBytes >> 20} MiB of compressed table metadata. Drop unused tables, "
+                    + "or turn off their backup_enabled."));
+                continue;
+            }
+
+            sizeBytes += state.Content.Length;
+            states.Add(state);
+        }
+
+        List<BackupEntry> entries = tables.ConvertAll(table => table.Entry);
+        return BackupFile.Of(_core.Parts.Options.NodeId, entries, states, await ReadViewsAsync(entries, cancellationToken));
     }
 
     private async Task<List<TableState>> ListTablesAsync(CancellationToken cancellationToken) =>
@@ -168,8 +192,7 @@ public sealed class TableBackups
         {
             (_, BackupFile saved) = await ReadAsync(backup.Name, cancellationToken);
             List<TableState> tables = await ListTablesAsync(cancellationToken);
-            List<BackupEntry> entries = tables.ConvertAll(EntryOf);
-            return !saved.Holds(entries, await ReadViewsAsync(entries, cancellationToken));
+            return !saved.Holds(await AssembleAsync(tables.ConvertAll(table => (EntryOf(table), SavedTable.Of(table))), cancellationToken));
         }
         catch (TableException failure) when (failure.Error is TableError.Damaged or TableError.NotFound)
         {

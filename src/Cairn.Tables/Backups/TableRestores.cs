@@ -11,11 +11,11 @@ namespace Cairn.Tables.Backups;
 /// <remarks>
 /// A table whose root or name is missing returns with its newest metadata and its log, so a lost catalog loses no row. A backup adds
 /// the views, the tables that were dropped since, and the state to go back to.
+/// Invariant: a table gets only the name that it has, the name in the backup, or the name that the caller asked for.
+/// Policies apply to names, so any other name could expose its rows.
 /// </remarks>
 public sealed class TableRestores
 {
-    private const int OtherNames = 10;
-
     private readonly TableCore _core;
     private readonly Folder _folder;
     private readonly TableBackups _backups;
@@ -42,16 +42,30 @@ public sealed class TableRestores
             });
         }
 
-        foreach ((string id, TableState? state, bool hasRoot) in found)
+        // The tables that had a name last get it first. Those of the backup then find it taken, or replace them.
+        HashSet<string> savedNames = [.. entries.Values.Select(entry => entry.Name), .. backup?.Views.Select(view => view.Name) ?? []];
+        foreach ((string id, TableState? state, bool hasRoot) in found.OrderBy(table =>
+            (table.State?.Dropped is not null, entries.ContainsKey(table.Id))))
         {
             BackupEntry? entry = entries.GetValueOrDefault(id);
-            string? table = state?.Name.ToString() ?? entry?.Name;
-            if (table is not null && (entry is not null || state is { Dropped: null }) && IsWanted(request, table))
+            if (ChooseName(state, entry, savedNames, request) is not { } table)
             {
-                await AttemptAsync(table, async () => state is { IsPurged: false }
-                    ? await RestoreAsync(state, hasRoot, entry, request, cancellationToken)
-                    : new RestoredTable(table, RestoreOutcome.Failed, "The table cannot be restored because its files were deleted."));
+                continue;
             }
+
+            await AttemptAsync(table, async () =>
+            {
+                if (state is not { IsPurged: false })
+                {
+                    return new(table, RestoreOutcome.Failed, "The table cannot be restored because its files were deleted.");
+                }
+
+                TableRollback? past = request.Overwrites && entry is not null
+                    ? await TableRollback.OpenAsync(_core, backup!, entry, cancellationToken)
+                    : null;
+                Candidate candidate = new(state, hasRoot, TableName.Parse(table), IsInBackup: entry is not null, past);
+                return await RestoreAsync(candidate, request, cancellationToken);
+            });
         }
 
         foreach (BackupView view in backup?.Views.Where(view => IsWanted(request, view.Name)) ?? [])
@@ -59,7 +73,7 @@ public sealed class TableRestores
             await AttemptAsync(view.Name, async () => await RestoreAsync(view, request, cancellationToken));
         }
 
-        return new RestoreReport(name, report);
+        return new RestoreReport(name, await NoteReplacedAsync(report, request, cancellationToken));
 
         async Task AttemptAsync(string table, Func<Task<RestoredTable?>> step)
         {
@@ -76,6 +90,25 @@ public sealed class TableRestores
 
     private static bool IsWanted(RestoreRequest request, string table) =>
         request.Patterns.Count == 0 || request.Patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, table));
+
+    /// <summary>Returns the name under which a table is to be restored, or null if the request does not cover it.</summary>
+    private static string? ChooseName(TableState? state, BackupEntry? entry, HashSet<string> savedNames, RestoreRequest request)
+    {
+        string? last = state?.Name.ToString();
+        bool isLive = state is { Dropped: null };
+        if (entry is null || (isLive && !request.Overwrites))
+        {
+            return isLive && (IsWanted(request, last!) || (entry is not null && IsWanted(request, entry.Name))) ? last : null;
+        }
+
+        if (IsWanted(request, entry.Name))
+        {
+            return entry.Name;
+        }
+
+        // A filter can also select a table by its later name, unless that name means something else in the backup.
+        return last is not null && IsWanted(request, last) && !savedNames.Contains(last) ? last : null;
+    }
 
     private async Task<List<string>> ListIdsAsync(CancellationToken cancellationToken)
     {
@@ -112,7 +145,16 @@ public sealed class TableRestores
                     + "file in metadata_files.");
         TableRoot root = TableRoot.After(null, newest.Key, key);
         TableState? state = await _core.Roots.ReadStateAsync(id, root, "", cancellationToken);
-        if (state is null || request.IsDryRun || !IsWanted(request, state.Name.ToString()))
+        if (state is null || request.IsDryRun
+            || !(IsWanted(request, state.Name.ToString()) || (entry is not null && IsWanted(request, entry.Name))))
+        {
+            return state;
+        }
+
+        // Two tables would otherwise claim the name, and a node that remembers the ID of this one would use it.
+        if (state.Dropped is null && (entry is null || !request.Overwrites)
+            && (await FindRivalAsync(id, state.Name, cancellationToken) is not null
+                || await _core.Names.IsViewAsync(state.Name, cancellationToken)))
         {
             return state;
         }
@@ -121,41 +163,113 @@ public sealed class TableRestores
         return await _core.Roots.ReadAsync(id, cancellationToken);
     }
 
-    private async Task<RestoredTable?> RestoreAsync(
-        TableState state, bool hasRoot, BackupEntry? entry, RestoreRequest request, CancellationToken cancellationToken)
+    /// <summary>Returns the other table that has a name. A holder whose root is lost does not count.</summary>
+    private async Task<TableState?> FindRivalAsync(string id, TableName name, CancellationToken cancellationToken) =>
+        await _core.Names.FindHolderAsync(name, cancellationToken) is { } holder && holder != id
+        && await _core.Roots.ReadAsync(holder, cancellationToken) is { } rival && rival.IsCalled(name)
+            ? rival
+            : null;
+
+    private async Task<RestoredTable?> RestoreAsync(Candidate table, RestoreRequest request, CancellationToken cancellationToken)
     {
-        string? holder = await _core.Names.FindHolderAsync(state.Name, cancellationToken);
-        bool isThere = hasRoot && state.Dropped is null && holder == state.Id;
-        BackupEntry? past = request.Overwrites ? entry : null;
-        if (holder is not null && holder != state.Id && entry is null && state.Metadata.Current is null
+        (TableState state, bool hasRoot, TableName name, bool isInBackup, TableRollback? past) = table;
+        string? holder = await _core.Names.FindHolderAsync(name, cancellationToken);
+        if (holder is not null && holder != state.Id && !isInBackup && state.Metadata.Current is null
             && (await _core.Store.ListAsync(StoreKeys.LogOf(state.Id), "", cancellationToken)).Objects.Count == 0)
         {
             // This table lost the race for its name when it was made, and never had a row.
             return null;
         }
 
-        Snapshot? snapshot = past is null ? state.Metadata.Current : past.Snapshot is not { } id ? null
-            : state.Metadata.FindSnapshot(id) ?? throw TableException.Invalid("The backup's snapshot has expired. Use a newer backup.");
+        Snapshot? snapshot = past is null ? state.Metadata.Current : past.FindSnapshot(state.Metadata);
         if (request.Validates || request.IsDryRun)
         {
             await ValidateAsync(state, snapshot, cancellationToken);
         }
 
+        bool isThere = hasRoot && state.IsCalled(name) && holder == state.Id;
         if (isThere && past is null)
         {
-            return new RestoredTable($"{state.Name}", RestoreOutcome.Skipped,
-                "The table already exists. To roll it back, specify a backup and set overwrite.");
+            return new($"{name}", RestoreOutcome.Skipped, request.Overwrites && request.BackupFile is not null
+                ? "The table already exists, and the backup does not have it."
+                : "The table already exists. To roll it back, specify a backup and set overwrite.");
         }
 
-        TableName name = isThere || request.IsDryRun ? state.Name : await NameAsync(state, cancellationToken);
-        if (past is not null && !request.IsDryRun)
+        TableState? rival = await FindRivalAsync(state.Id, name, cancellationToken);
+        if (rival is not null && past is null && state.Dropped is not null)
         {
-            await GoBackAsync(name, past, cancellationToken);
+            return new($"{name}", RestoreOutcome.Skipped, "The saved table was dropped, and another table has its name. "
+                + "To replace that table, set overwrite. To keep both, rename it and restore again.");
         }
 
-        return new RestoredTable($"{state.Name}", RestoreOutcome.Restored, (request.IsDryRun ? "Would be restored" : "Restored")
-            + (past is null ? " with all its rows" : " as it was in the backup")
-            + (name == state.Name ? "." : $", under the name {name} because another table has its original name."));
+        if ((rival is not null && past is null) || await _core.Names.IsViewAsync(name, cancellationToken))
+        {
+            throw Taken(table);
+        }
+
+        if (!request.IsDryRun)
+        {
+            await ApplyAsync(table, isThere, rival, cancellationToken);
+        }
+
+        string message = (request.IsDryRun ? "Would be restored" : "Restored")
+            + (past is null ? " with all its rows." : " as it was in the backup.")
+            + (name == state.Name ? "" : $" Its last name was {state.Name}.")
+            + (past?.DescribeOmissions(state.Metadata) is { } omissions ? $" {omissions}" : "");
+        return new($"{name}", RestoreOutcome.Restored, message) { ReplacedId = rival?.Id };
+    }
+
+    private static TableException Taken(Candidate table) => new(
+        TableError.Exists,
+        $"Another table or a view has the name {table.Name}. Rename or drop it, and restore again."
+        + (table.State.Name == table.Name ? "" : $" The saved rows are in the table that was last named {table.State.Name}."));
+
+    private async Task ApplyAsync(Candidate table, bool isThere, TableState? rival, CancellationToken cancellationToken)
+    {
+        bool isNamed = isThere || (rival is null
+            ? await _core.Names.NameAsync(table.State.Id, table.Name, cancellationToken)
+            : await _core.Names.ReplaceAsync(rival, table.State, cancellationToken));
+        if (!isNamed)
+        {
+            throw Taken(table);
+        }
+
+        if (table.Past is { } past)
+        {
+            // The flush puts the latest rows into a snapshot, so that the rollback can be undone.
+            await _folder.FoldAllAsync(table.Name, cancellationToken);
+            await _core.Roots.CommitAsync(table.State.Id, async state => await past.EditAsync(state, cancellationToken), cancellationToken);
+        }
+    }
+
+    /// <summary>Runs last, because the same restore may give a replaced table its own saved name back.</summary>
+    private async Task<List<RestoredTable>> NoteReplacedAsync(
+        List<RestoredTable> report, RestoreRequest request, CancellationToken cancellationToken)
+    {
+        HashSet<string> names = [.. report.Where(table => table.ReplacedId is not null).Select(table => table.Name)];
+        return await StoreCalls.MapAsync(
+            report.Where(table => table.Outcome != RestoreOutcome.Skipped || !names.Contains(table.Name)), NoteAsync);
+
+        async Task<RestoredTable> NoteAsync(RestoredTable table)
+        {
+            if (table.ReplacedId is null)
+            {
+                return table;
+            }
+
+            if (request.IsDryRun)
+            {
+                return table with { Message = $"{table.Message} It would replace the table that has this name." };
+            }
+
+            return await _core.Roots.ReadAsync(table.ReplacedId, cancellationToken) is { Dropped: not null } replaced
+                ? table with
+                {
+                    Message = $"{table.Message} The table that had this name was dropped. To get it back, register "
+                        + $"{_core.Roots.AddressOf(replaced.Root.Metadata)} with the Iceberg catalog.",
+                }
+                : table;
+        }
     }
 
     private async Task<RestoredTable> RestoreAsync(BackupView view, RestoreRequest request, CancellationToken cancellationToken)
@@ -192,35 +306,10 @@ public sealed class TableRestores
         }
     }
 
-    private async Task<TableName> NameAsync(TableState state, CancellationToken cancellationToken)
-    {
-        string stem = state.Name.Table[..Math.Min(state.Name.Table.Length, 50)];
-        foreach (TableName name in Enumerable.Range(1, OtherNames)
-            .Select(number => TableName.Of(state.Name.Namespace, $"{stem}_restored{(number == 1 ? "" : number)}"))
-            .Prepend(state.Name))
-        {
-            if (await _core.Names.NameAsync(state.Id, name, cancellationToken))
-            {
-                return name;
-            }
-        }
-
-        throw new TableException(
-            TableError.Exists,
-            $"The table cannot be restored because its name and the fallback name {stem}_restored are both in use. Drop one of the tables "
-            + "that have those names.");
-    }
-
-    /// <summary>The fold puts the latest rows into a snapshot, so that this can be undone.</summary>
-    private async Task GoBackAsync(TableName name, BackupEntry past, CancellationToken cancellationToken)
-    {
-        await _folder.FoldAllAsync(name, cancellationToken);
-        await _core.Roots.EditAsync(past.Id, state =>
-        {
-            MetadataEdit edit = _core.Roots.Edit(state).SetProperty(TableProperties.Settings, past.Settings);
-            edit["current-schema-id"] = past.Schema;
-            TableOffsets.Rewind(edit, state, past.Offsets);
-            return past.Snapshot is { } id ? edit.SetRef(TableMetadata.MainBranch, id) : edit.SetRef(TableMetadata.MainBranch, null);
-        }, cancellationToken);
-    }
+    /// <param name="State">The table's newest state.</param>
+    /// <param name="HasRoot">False if the state was found without a root.</param>
+    /// <param name="Name">The name that the table is to have.</param>
+    /// <param name="IsInBackup">Whether the backup has the table.</param>
+    /// <param name="Past">Null if the table keeps its latest rows.</param>
+    private sealed record Candidate(TableState State, bool HasRoot, TableName Name, bool IsInBackup, TableRollback? Past);
 }

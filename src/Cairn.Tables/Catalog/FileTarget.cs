@@ -9,4 +9,7 @@ public sealed record FileTarget(string Location, IReadOnlyList<string> SortBy)
 {
     /// <summary>The partition of all rows, which then become one file. If it is null, the rows are split by day.</summary>
     public Partition? Partition { get; init; }
+
+    /// <summary>The files take rows that the bucket already has, so its quota does not refuse them.</summary>
+    public bool MovesRows { get; init; }
 }

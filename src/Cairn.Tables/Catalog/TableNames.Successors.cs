@@ -4,7 +4,7 @@ using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Catalog;
 
-// A transaction replaces a table with one commit, in which the old table gives up its name and records its successor.
+// A transaction or a restore replaces a table with one commit, in which it gives up its name and records its successor.
 // The name's object still points to the old table then. Whoever follows it completes the replacement first, so no
 // caller ever finds the name free. See docs/design/transactions.md.
 internal partial class TableNames
@@ -16,6 +16,36 @@ internal partial class TableNames
         {
             TableName name = TableName.Parse(successor.Name);
             await FollowAsync(name, await parts.Store.ReadAsync(name.Key, cancellationToken), cancellationToken);
+        }
+    }
+
+    /// <summary>Drops a table without purging it, and passes its name to another table.</summary>
+    /// <returns>False if a third table or a view has taken the name.</returns>
+    public async Task<bool> ReplaceAsync(TableState holder, TableState next, CancellationToken cancellationToken)
+    {
+        TableName name = holder.Name;
+        if (await roots.CommitAsync(holder.Id, PassAsync, cancellationToken) is { } replaced)
+        {
+            await CompleteSuccessionAsync(replaced, cancellationToken);
+        }
+
+        // The record is void if the successor has changed in the meantime.
+        bool isNamed = await NameAsync(next.Id, name, cancellationToken);
+        await ReleaseAsync(next.Name, cancellationToken);
+        return isNamed;
+
+        async Task<MetadataEdit?> PassAsync(TableState state)
+        {
+            if (await roots.ReadAsync(next.Id, cancellationToken) is not { IsPurged: false } newest)
+            {
+                throw NotFound(next.Name);
+            }
+
+            await CompleteSuccessionAsync(state, cancellationToken);
+            Successor record = new(next.Id, name.ToString()) { Version = newest.Root.Version };
+            return state.IsCalled(name)
+                ? Dropping(state).SetProperty(StagedProperties.Successor, JsonText.EncodeText(record))
+                : null;
         }
     }
 
@@ -38,6 +68,10 @@ internal partial class TableNames
                     .SetProperty(TableProperties.Dropped, null)
                     .SetProperty(StagedProperties.Staged, null);
                 await roots.TryCommitAsync(next.Id, next, edit, cancellationToken);
+            }
+            else if (next is { IsPurged: false } && next.Root.Version == successor.Version && !next.IsCalled(name))
+            {
+                await roots.TryCommitAsync(next.Id, next, Naming(next, name, readers: null), cancellationToken);
             }
             else if (next?.IsCalled(name) == true)
             {

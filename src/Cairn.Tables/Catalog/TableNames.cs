@@ -154,10 +154,7 @@ internal partial class TableNames(TableEnvironment parts, TableRoots roots)
             check(state);
             former = state.Name;
             isFree = (await ClaimAsync(name, state, cancellationToken))?.Id == id;
-            return !isFree || state.IsCalled(name)
-                ? null
-                : roots.Edit(state).SetProperty(TableProperties.Name, name.ToString())
-                    .SetProperty(TableProperties.Dropped, null).SetProperty(TableProperties.FormerReaders, readers);
+            return !isFree || state.IsCalled(name) ? null : Naming(state, name, readers);
         }
     }
 
@@ -194,6 +191,11 @@ internal partial class TableNames(TableEnvironment parts, TableRoots roots)
         edit.SetProperty(TableProperties.Name, $"{name}").SetProperty(TableProperties.Created, $"{edit.NowMs}");
         return await roots.CreateAsync(id, edit, cancellationToken);
     }
+
+    private MetadataEdit Naming(TableState state, TableName name, string? readers) => roots.Edit(state)
+        .SetProperty(TableProperties.Name, name.ToString())
+        .SetProperty(TableProperties.Dropped, null)
+        .SetProperty(TableProperties.FormerReaders, readers);
 
     private MetadataEdit Dropping(TableState state) =>
         roots.Edit(state).SetProperty(TableProperties.Dropped, $"{parts.Time.GetUtcNow().ToUnixTimeMilliseconds()}");

@@ -16,6 +16,9 @@ internal static class TableProperties
     /// <summary>For each lane, the last number that is in the files.</summary>
     public const string Folded = "cairn.log.folded";
 
+    /// <summary>For each producer of a table that has many, its flushed number and since when it has had it.</summary>
+    public const string Producers = "cairn.log.producers";
+
     /// <summary>For each lane of a Kafka source, the offset up to which its messages are in the files.</summary>
     public const string Offsets = "cairn.log.offsets";
 

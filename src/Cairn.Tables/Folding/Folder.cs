@@ -19,7 +19,6 @@ internal sealed class Folder(TableCore core)
 
     // A lane is forgotten when it has had no object for this long. A put that was delayed even longer would double its rows.
     private static readonly TimeSpan NodeLaneLife = TimeSpan.FromHours(1);
-    private static readonly TimeSpan ProducerLaneLife = TimeSpan.FromDays(1);
 
     // Since when this node has seen each lane at its number, by its own steady clock, since wall clocks can jump.
     // The cache always has space for the lanes of one table, which could otherwise never be forgotten.
@@ -82,7 +81,7 @@ internal sealed class Folder(TableCore core)
         {
             TableState state = await core.EnsureColumnsAsync(view.State, rows, cancellationToken); // (2)
             SnapshotFiles older = state.Settings.HasUniqueIds ? await core.ReadFilesAsync(state, cancellationToken) : SnapshotFiles.None;
-            IReadOnlyList<DataFile> files = await WriteAsync(state, rows, older.Scans, cancellationToken); // (3)
+            IReadOnlyList<DataFile> files = await WriteAsync(state, rows, older.Scans, isFlush: true, cancellationToken); // (3)
             LogEntry[] entries = [.. chosen.Select(item => item.Entry)];
             FileChange change = FileChange.Of(files) with { IsFlush = true };
             if (await core.CommitFilesAsync(state, change, Begin, cancellationToken) is not { } folded) // (4)
@@ -110,7 +109,8 @@ internal sealed class Folder(TableCore core)
 
     /// <summary>Writes rows as files of a table that has their columns, and deletes for the rows with their ids in other files.</summary>
     public Task<IReadOnlyList<DataFile>> WriteAsync(
-        TableState state, IReadOnlyList<LogObject> rows, IReadOnlyList<ScanFile> replaced, CancellationToken cancellationToken)
+        TableState state, IReadOnlyList<LogObject> rows, IReadOnlyList<ScanFile> replaced, bool isFlush,
+        CancellationToken cancellationToken)
     {
         if (rows.Count == 0)
         {
@@ -119,7 +119,7 @@ internal sealed class Folder(TableCore core)
 
         TableScan scan = new(
             state.Id, state.Metadata.Columns, [], [.. rows.Select(item => item.NamedAsIn(state.Metadata))], state.Settings.HasUniqueIds);
-        return core.Parts.Engine.WriteAsync(new WriteJob(scan, state.Target, replaced), cancellationToken);
+        return core.Parts.Engine.WriteAsync(new WriteJob(scan, state.Target with { MovesRows = isFlush }, replaced), cancellationToken);
     }
 
     private async Task<(TableView View, List<(LogEntry Entry, LogObject Rows)> Chosen)?> ChooseAsync(
@@ -159,9 +159,11 @@ internal sealed class Folder(TableCore core)
             .ToDictionary(lane => lane, lane => known.GetValueOrDefault(lane, core.Time.GetTimestamp()));
         _idle.Put(newest.Id, idle, idle.Count * IdleLaneBytes);
         Dictionary<string, long> folded = new(newest.Folded.Where(lane => !idle.TryGetValue((lane.Key, lane.Value), out long since)
-            || core.Time.GetElapsedTime(since) < (LogEntry.IsOfNode(lane.Key) ? NodeLaneLife : ProducerLaneLife)));
+            || core.Time.GetElapsedTime(since) < (LogEntry.IsOfNode(lane.Key) ? NodeLaneLife : ProducerLimit.Life)));
         Array.ForEach(entries, entry => folded[entry.Lane] = entry.Number);
+        ReplayLanes.KeepTogether(newest.Folded, folded);
         MetadataEdit edit = core.Roots.Edit(newest).SetProperty(TableProperties.Folded, JsonText.EncodeText(folded));
+        ProducerLimit.Record(edit, newest, folded);
         return TableOffsets.Set(edit, newest, chosen
             .Where(item => item.Rows.Header.Offset is not null)
             .Select(item => (item.Entry.Lane, item.Rows.Header.Offset!)));

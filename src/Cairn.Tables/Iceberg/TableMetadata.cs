@@ -18,6 +18,7 @@ internal sealed class TableMetadata
         FormatVersion = root.GetProperty("format-version").GetInt32();
         Location = Text(root, "location");
         LastSequenceNumber = root.GetProperty("last-sequence-number").GetInt64();
+        UpdatedMs = Number(root, "last-updated-ms") ?? 0;
         LastColumnId = root.GetProperty("last-column-id").GetInt32();
         SchemaId = root.GetProperty("current-schema-id").GetInt32();
         Properties = Texts(root, "properties");
@@ -63,6 +64,8 @@ internal sealed class TableMetadata
     public IReadOnlyList<string> MoreLocations { get; }
 
     public long LastSequenceNumber { get; }
+
+    public long UpdatedMs { get; }
 
     public int LastColumnId { get; }
 

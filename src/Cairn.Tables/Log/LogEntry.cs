@@ -17,6 +17,8 @@ internal sealed record LogEntry(string TableId, string Lane, long Number, long S
 
     public static bool IsOfNode(string lane) => lane.StartsWith(NodePrefix, StringComparison.Ordinal);
 
+    public static bool IsOfProducer(string lane) => lane.StartsWith(ProducerPrefix, StringComparison.Ordinal);
+
     public static bool IsOfSource(string lane) => lane.StartsWith(SourcePrefix, StringComparison.Ordinal);
 
     /// <summary>Leaves out objects that are no log objects by their names.</summary>

@@ -81,7 +81,7 @@ internal sealed class Retention(TableCore core)
         {
             SelectWritten = rows => $"(FROM {rows} WHERE ({isOld}) IS NOT TRUE)",
         };
-        return await core.Parts.Engine.WriteAsync(new WriteJob(rest, table.Target, []), cancellationToken);
+        return await core.Parts.Engine.WriteAsync(new WriteJob(rest, table.Target with { MovesRows = true }, []), cancellationToken);
     }
 
     private async Task<TableState?> CommitAsync(

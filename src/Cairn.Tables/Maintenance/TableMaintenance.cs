@@ -78,7 +78,7 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
             .TakeWhile(_ => room > 0))
         {
             room -= group.Sum(scan => scan.File.SizeBytes);
-            FileTarget target = state.Target with { Partition = state.IsManaged ? null : group[0].File.Partition };
+            FileTarget target = state.Target with { Partition = state.IsManaged ? null : group[0].File.Partition, MovesRows = true };
             WriteJob job = new(new TableScan(state.Id, state.Metadata.Columns, group, [], false), target, []);
             IReadOnlyList<DataFile> written;
             try

@@ -96,6 +96,12 @@ internal sealed class QueryPlanner(TableCore core)
             return null;
         }
 
+        // The history does not record the removal of the main branch, so its last entry would bring back the removed rows.
+        if (metadata is { Current: null, History.Count: > 0 } && table.Time?.ToUnixTimeMilliseconds() >= metadata.UpdatedMs)
+        {
+            return null;
+        }
+
         return (table.Snapshot is { } id ? metadata.FindSnapshot(id) : metadata.FindSnapshot(table.Time!.Value))
             ?? throw TableException.Invalid(
                 SqlCondition.UndefinedObject,

@@ -69,7 +69,7 @@ public sealed class TableChanges
             IReadOnlyList<ScanFile> files = FileFilter.Apply(
                 (await _core.ReadFilesAsync(state, cancellationToken)).Scans, state.Metadata.Columns, [new("id", "=", "text", id)]);
             TableState extended = await _core.EnsureColumnsAsync(state, rows, cancellationToken);
-            return new ChangeResult(await _folder.WriteAsync(extended, rows, files, cancellationToken), 1);
+            return new ChangeResult(await _folder.WriteAsync(extended, rows, files, isFlush: false, cancellationToken), 1);
         }, cancellationToken);
     }
 

@@ -41,6 +41,10 @@ public interface ITableStore
     /// <summary>Puts an object of up to 5 GiB from a stream that can seek. It is durable on return.</summary>
     Task UploadAsync(string key, Stream content, CancellationToken cancellationToken);
 
+    /// <summary>Uploads a file that adds no rows. Only a node's own store can exempt it from the bucket's quota.</summary>
+    Task UploadBeyondQuotaAsync(string key, Stream content, CancellationToken cancellationToken) =>
+        UploadAsync(key, content, cancellationToken);
+
     /// <summary>Lists one page of the keys with a prefix that follow a key (empty: from the first), in ordinal order.</summary>
     Task<StorePage> ListAsync(string prefix, string after, CancellationToken cancellationToken);
 

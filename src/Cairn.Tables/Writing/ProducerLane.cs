@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
+using Cairn.Tables.Folding;
 using Cairn.Tables.Log;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Storage;
@@ -16,11 +17,7 @@ internal static partial class ProducerLane
     public static async Task<(TableOutline? State, bool IsRepeat)> AppendAsync(
         TableCore core, string tableId, ProducerBatch producer, RowBatch batch, CancellationToken cancellationToken)
     {
-        // As for a query, the log comes before the root.
-        LogEntry entry = EntryOf(tableId, producer);
-        bool follows = entry.Number == 1
-            || await core.Store.CopyToAsync((entry with { Number = entry.Number - 1 }).Key, 0, 1, Stream.Null, cancellationToken);
-        TableOutline? state = await core.Roots.ReadOutlineAsync(tableId, cancellationToken);
+        (LogEntry entry, bool follows, TableOutline? state) = await LocateAsync(core, EntryOf(tableId, producer), cancellationToken);
         long folded = state?.Folded.GetValueOrDefault(entry.Lane) ?? 0;
         if (!batch.Fits(state) || entry.Number <= folded)
         {
@@ -33,11 +30,9 @@ internal static partial class ProducerLane
                 + "table. Send batches in order, or start at 1 with a new producer name.");
         }
 
-        if (folded == 0 && entry.Number == 1 && state.Folded.Count >= TableLimits.Lanes)
+        if (entry.Number == 1 && !state.Folded.ContainsKey(entry.Lane))
         {
-            throw new TableException(
-                TableError.Busy,
-                $"The table has reached its limit of {TableLimits.Lanes} producers in a day. Reuse the name of an existing producer.");
+            await ProducerLimit.AdmitAsync(core, state, cancellationToken);
         }
 
         long written = await core.Log.ReadNextTimeAsync(tableId, batch, core.Time.GetUtcNow(), cancellationToken);
@@ -52,9 +47,29 @@ internal static partial class ProducerLane
     public static async Task<bool> IsWrittenAsync(
         TableCore core, string tableId, ProducerBatch producer, CancellationToken cancellationToken)
     {
-        LogEntry entry = EntryOf(tableId, producer);
+        (LogEntry entry, _, _) = await LocateAsync(core, EntryOf(tableId, producer), cancellationToken);
         return await core.Store.CopyToAsync(entry.Key, 0, 1, Stream.Null, cancellationToken) || entry.Number
             <= (await core.Roots.ReadOutlineAsync(tableId, cancellationToken))?.Folded.GetValueOrDefault(entry.Lane);
+    }
+
+    /// <summary>Finds the lane of a batch, and checks whether the log has the batch before it.</summary>
+    private static async Task<(LogEntry Entry, bool Follows, TableOutline? State)> LocateAsync(
+        TableCore core, LogEntry batch, CancellationToken cancellationToken)
+    {
+        for (LogEntry entry = batch; ;)
+        {
+            // As for a query, the log comes before the root.
+            bool follows = entry.Number == 1
+                || await core.Store.CopyToAsync((entry with { Number = entry.Number - 1 }).Key, 0, 1, Stream.Null, cancellationToken);
+            TableOutline? state = await core.Roots.ReadOutlineAsync(batch.TableId, cancellationToken);
+            LogEntry routed = state is null ? entry : ReplayLanes.Route(batch, state.Folded);
+            if (routed == entry)
+            {
+                return (entry, follows, state);
+            }
+
+            entry = routed;
+        }
     }
 
     private static LogEntry EntryOf(string tableId, ProducerBatch producer)

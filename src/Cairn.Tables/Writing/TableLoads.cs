@@ -69,7 +69,7 @@ public sealed class TableLoads
             }
 
             ScanFile[] replaced = await ReadReplacedAsync(planned, files, cancellationToken);
-            writing.Enqueue((_folder.WriteAsync(state, full, replaced, cancellationToken), filling));
+            writing.Enqueue((_folder.WriteAsync(state, full, replaced, isFlush: false, cancellationToken), filling));
             filling = free ?? new(filling.Capacity);
         }
     }

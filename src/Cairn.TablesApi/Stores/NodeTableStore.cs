@@ -7,6 +7,7 @@ using Cairn.Objects.Listing;
 using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
 using Cairn.Tables;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Storage;
 
 namespace Cairn.TablesApi.Stores;
@@ -14,7 +15,8 @@ namespace Cairn.TablesApi.Stores;
 /// <summary>The bucket of tables in the node's own store.</summary>
 /// <remarks>
 /// Invariants: only a put makes the bucket, so a store without tables has none. A bucket of another account is neither read nor
-/// written. The bucket's default encryption and quota hold as they do for S3 clients.
+/// written. The bucket's default encryption holds as it does for S3 clients. Its quota refuses only new rows and
+/// tables, because queries, deletes and drops must write too.
 /// </remarks>
 internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableStore
 {
@@ -80,11 +82,14 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
     public Task<string?> PutAsync(string key, ReadOnlyMemory<byte> content, PutCondition condition, CancellationToken cancellationToken)
     {
         ArraySegment<byte> bytes = MemoryMarshal.TryGetArray(content, out ArraySegment<byte> same) ? same : content.ToArray();
-        return PutAsync(key, new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count), condition, cancellationToken);
+        return PutAsync(key, new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count), condition, QuotaScope.Includes(key), cancellationToken);
     }
 
     public Task UploadAsync(string key, Stream content, CancellationToken cancellationToken) =>
-        PutAsync(key, content, PutCondition.None, cancellationToken);
+        PutAsync(key, content, PutCondition.None, obeysQuota: true, cancellationToken);
+
+    public Task UploadBeyondQuotaAsync(string key, Stream content, CancellationToken cancellationToken) =>
+        PutAsync(key, content, PutCondition.None, obeysQuota: false, cancellationToken);
 
     public async Task<StorePage> ListAsync(string prefix, string after, CancellationToken cancellationToken)
     {
@@ -136,13 +141,15 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
 
     public static TableException Failed(ObjectError error) => new(TableError.Unavailable, error switch
     {
-        ObjectError.QuotaExceeded => "The tables bucket has reached its quota. Raise the quota, or delete rows.",
+        ObjectError.QuotaExceeded => "The tables bucket has reached its quota. Raise the quota, or drop a table with "
+            + "DELETE /api/v1/tables/NAME?cascade=true. DELETE and DROP TABLE in SQL free space only when backups expire.",
         ObjectError.StorageFull => "The drives of the store are full. Free some space, or add drives.",
         ObjectError.RecordDamaged => RecordFormatException.Damaged,
         _ => $"The store returned {error}. Try again, or run cairn admin status to find the cause.",
     });
 
-    private async Task<string?> PutAsync(string key, Stream content, PutCondition condition, CancellationToken cancellationToken)
+    private async Task<string?> PutAsync(
+        string key, Stream content, PutCondition condition, bool obeysQuota, CancellationToken cancellationToken)
     {
         BucketDescription found = await FindBucketAsync(cancellationToken) ?? await MakeBucketAsync(cancellationToken);
         PutRequest request = new()
@@ -156,6 +163,7 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
         };
         ObjectResult<PutRequest> prepared = await ApplyBucketSettings(store, found, request, cancellationToken);
         request = prepared.IsOk ? prepared.Value : throw Failed(prepared.Error);
+        request = obeysQuota ? request : request with { Quota = default };
         ObjectResult<PutReceipt> result = ObjectError.Conflict;
         for (int tries = 0; tries < MaxTries && result.Error == ObjectError.Conflict; tries++)
         {

@@ -32,6 +32,9 @@ internal sealed class WatchedStore(ITableStore store, TableMetrics metrics) : IT
     public Task UploadAsync(string key, Stream content, CancellationToken cancellationToken) =>
         CallAsync("put", content.Length, token => DoneAsync(store.UploadAsync(key, content, token)), cancellationToken);
 
+    public Task UploadBeyondQuotaAsync(string key, Stream content, CancellationToken cancellationToken) =>
+        CallAsync("put", content.Length, token => DoneAsync(store.UploadBeyondQuotaAsync(key, content, token)), cancellationToken);
+
     public Task<StorePage> ListAsync(string prefix, string after, CancellationToken cancellationToken) =>
         CallAsync("list", 0, token => store.ListAsync(prefix, after, token), cancellationToken);
 
