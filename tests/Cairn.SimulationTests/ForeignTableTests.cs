@@ -56,8 +56,10 @@ public sealed class ForeignTableTests
             Assert.Equal(external, _bucket.Keys(StoreKeys.External));
         });
 
-    [Fact]
-    public void A_compaction_gives_up_if_an_equality_delete_was_committed_after_its_plan() => Run(async (engine, _) =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_compaction_gives_up_if_its_file_was_replaced_or_got_an_equality_delete(bool replaces) => Run(async (engine, _) =>
     {
         string location = $"{(await engine.CreateAsync("t"))["metadata"]!["location"]}";
         Task<DataFile> PutAsync(string name) => engine.PutModelFileAsync($"{location}/data/{name}.parquet");
@@ -66,7 +68,15 @@ public sealed class ForeignTableTests
         TableState planned = await core.Names.ReadAsync(TableName.Parse("t"), default);
         FileChange change = new("replace", [await PutAsync("new")], (await core.ReadFilesAsync(planned, default)).Scans);
 
-        await engine.CommitAsync("t", await PutAsync("deletes") with { IsDeletes = true, EqualityIds = [1] });
+        if (replaces)
+        {
+            await engine.OverwriteAsync("t", await PutAsync("old"));
+        }
+        else
+        {
+            await engine.CommitAsync("t", await PutAsync("deletes") with { IsDeletes = true, EqualityIds = [1] });
+        }
+
         Assert.Null(await core.CommitFilesAsync(planned, change, core.Roots.Edit, default));
     });
 

@@ -110,6 +110,39 @@ public sealed class SourceScenarioTests
         await ExpectAsync(SourceState.Running, "1 2 3 4 5 6 7");
     });
 
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    public void A_source_reads_again_what_a_restore_of_the_bucket_has_removed(bool flushes, bool removes) => _world.Run(async () =>
+    {
+        await ConsumeAsync();
+        await Node.RunAsync(tables => tables.FoldAsync("t", default));
+        MemoryBucket backup = new(_world.Root.Time);
+        await _bucket.MirrorAsync(backup, removes: true);
+        Produce(0, 4);
+        await _world.DelayAsync(TimeSpan.FromSeconds(5));
+        await (flushes ? Node.RunAsync(tables => tables.FoldAsync("t", default)) : Task.CompletedTask);
+        Produce(0, 5);
+        await _world.DelayAsync(TimeSpan.FromSeconds(5));
+        Assert.Equal(5, (await Node.ReadAllAsync()).Count);
+
+        await backup.MirrorAsync(_bucket, removes);
+        await ExpectAsync(SourceState.Running, "1 2 3 4 5");
+    });
+
+    [Fact]
+    public void A_source_in_a_copy_of_the_bucket_waits_until_it_is_resumed() => _world.Run(async () =>
+    {
+        await ConsumeAsync();
+        await _bucket.PutAsync(StoreKeys.Home, "elsewhere"u8.ToArray(), PutCondition.None, default);
+        Node.Restart();
+        Produce(0, 4);
+        Assert.Contains("resume", (await ExpectAsync(SourceState.Failing, "1 2 3")).Error);
+        await ResumeAsync(null);
+        await ExpectAsync(SourceState.Running, "1 2 3 4");
+    });
+
     [Fact]
     public void A_copy_of_a_busy_bucket_continues_from_its_own_offsets() => _world.Run(async () =>
     {

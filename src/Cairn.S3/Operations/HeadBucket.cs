@@ -22,6 +22,11 @@ internal static class HeadBucket
             await OriginHeaders.AnswerAsync(call.Http, identities.Of(signer.Identity.Account), signer);
         }
 
+        if (call.Request.Headers.ContainsKey(OriginHeaders.BucketId))
+        {
+            call.Response.Headers[OriginHeaders.BucketId] = bucket.Value.Id.ToString();
+        }
+
         CreateBucket.WriteArn(call);
         call.Response.Headers["x-amz-bucket-region"] = call.Options.Region;
         call.Response.Headers["x-amz-access-point-alias"] = "false";

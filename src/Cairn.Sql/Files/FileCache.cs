@@ -6,8 +6,11 @@ using Cairn.Tables.Storage;
 
 namespace Cairn.Sql.Files;
 
-/// <summary>Local copies of table files and object versions, shared by all workers. These never change, so a copy is never stale.</summary>
-/// <remarks>Above its size it removes the files that were used longest ago, but none that a statement is using.</remarks>
+/// <summary>Local copies of table files and object versions, shared by all workers.</summary>
+/// <remarks>
+/// Invariant: a copy is found by the identity of its file and not by its key, which another engine may use again.
+/// Above its size it removes the files that were used longest ago, but none that a statement is using.
+/// </remarks>
 internal sealed class FileCache(ScratchFolder folder, ITableStore store, long capacityBytes, MemoryBudget memory)
 {
     private const int FetchesAtOnce = 8;
@@ -25,7 +28,7 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
     private readonly Lock _gate = new();
 
     // A manifest can contain any path, and must not be able to name the copy of an object that another caller has read.
-    private readonly Dictionary<(string Key, bool IsObject), CachedFile> _files = [];
+    private readonly Dictionary<(string Identity, bool IsObject), CachedFile> _files = [];
     private long _clock;
 
     /// <summary>The cache shrinks while its file system is short of space. Null if only its capacity limits it.</summary>
@@ -129,27 +132,43 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
     /// <summary>Takes in a file that a worker has written, since the next query will want it.</summary>
     public void Adopt(DataFile file, string path)
     {
-        string key = file.Key;
-        CachedFile cached = new(key, file.SizeBytes, folder.NewCachePath()) { Users = 1 };
+        CachedFile cached = new(file.Key, file.SizeBytes, folder.NewCachePath()) { Users = 1 };
         File.Move(path, cached.Path);
         cached.SetWhole();
         lock (_gate)
         {
-            _files[(key, false)] = cached;
+            _files[(file.Identity, false)] = cached;
         }
 
         Release([cached]);
     }
 
-    public CachedFile Use(DataFile file) => Use(file.Key, file.SizeBytes, null);
-
-    public CachedFile Use(SourceObject source) => Use(source.Identity, source.SizeBytes, source);
-
-    private CachedFile Use(string key, long sizeBytes, SourceObject? source)
+    public CachedFile Use(DataFile file)
     {
         lock (_gate)
         {
-            (string, bool) entry = (key, source is not null);
+            return Use(EntryOf(file), file.Key, file.SizeBytes, null);
+        }
+    }
+
+    public CachedFile Use(SourceObject source) => Use((source.Identity, true), source.Identity, source.SizeBytes, source);
+
+    /// <summary>A file that this node has written gets its final identity with its commit. Call this under the lock.</summary>
+    private (string, bool) EntryOf(DataFile file)
+    {
+        (string, bool) entry = (file.Identity, false);
+        if (!_files.ContainsKey(entry) && _files.Remove(((file with { SnapshotId = 0 }).Identity, false), out CachedFile? written))
+        {
+            _files[entry] = written;
+        }
+
+        return entry;
+    }
+
+    private CachedFile Use((string, bool) entry, string key, long sizeBytes, SourceObject? source)
+    {
+        lock (_gate)
+        {
             CachedFile cached = _files.GetValueOrDefault(entry) ?? (_files[entry] = new(key, sizeBytes, folder.NewCachePath(), source));
             cached.Users++;
             return cached;
@@ -162,7 +181,7 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
         List<string> evicted = [];
         lock (_gate)
         {
-            foreach ((string, bool) key in files.Select(file => (file.Key, false)))
+            foreach ((string, bool) key in files.Select(EntryOf))
             {
                 if (_files.GetValueOrDefault(key) is { Users: 0 } cached)
                 {

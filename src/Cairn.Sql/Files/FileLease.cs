@@ -8,10 +8,11 @@ namespace Cairn.Sql.Files;
 /// <summary>The local files of one statement.</summary>
 internal sealed class FileLease(FileCache cache, IReadOnlyList<string>? names) : IDisposable
 {
-    private readonly Dictionary<string, CachedFile> _files = [];
+    private readonly Dictionary<(string Path, long SnapshotId), CachedFile> _files = [];
     private readonly Dictionary<string, CachedFile> _objects = [];
 
-    public CachedFile Take(DataFile file) => _files.GetValueOrDefault(file.Path) ?? (_files[file.Path] = cache.Use(file));
+    public CachedFile Take(DataFile file) =>
+        _files.GetValueOrDefault((file.Path, file.SnapshotId)) ?? (_files[(file.Path, file.SnapshotId)] = cache.Use(file));
 
     public CachedFile Take(SourceObject source) =>
         _objects.GetValueOrDefault(source.Identity) ?? (_objects[source.Identity] = cache.Use(source));

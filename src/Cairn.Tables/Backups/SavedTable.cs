@@ -9,15 +9,13 @@ namespace Cairn.Tables.Backups;
 /// <summary>The metadata of a table without its history, as a backup holds it.</summary>
 /// <remarks>
 /// Purpose: a table keeps only its last few metadata files, so a backup needs a copy.
-/// Invariant: every property is saved and restored unless <see cref="StaysCurrent"/> excludes it, so a new
-/// property cannot be forgotten.
+/// Invariant: every property is saved and restored unless <see cref="StaysCurrent"/> names it. A new property
+/// therefore needs no code here.
 /// </remarks>
 /// <param name="Id">The table's ID.</param>
 /// <param name="Content">Gzipped JSON with the fields of a metadata file.</param>
 internal sealed record SavedTable(string Id, byte[] Content)
 {
-    private const string LogPrefix = TableProperties.Prefix + "log.";
-
     public static SavedTable Of(TableState table)
     {
         JsonNode metadata = JsonNode.Parse(table.Metadata.Json)!;
@@ -59,11 +57,13 @@ internal sealed record SavedTable(string Id, byte[] Content)
         ];
     }
 
-    /// <summary>These properties describe the table's place in the catalog, its files, its counters or its log.</summary>
-    public static bool StaysCurrent(string property) => property.StartsWith(LogPrefix, StringComparison.Ordinal)
-        || property is TableProperties.Name or TableProperties.Created or TableProperties.FormerReaders
+    /// <summary>These properties describe the table's place in the catalog, its files or its writers.</summary>
+    public static bool StaysCurrent(string property) => property
+        is TableProperties.Name or TableProperties.Created or TableProperties.FormerReaders
         or TableProperties.Dropped or TableProperties.Purged or StagedProperties.Staged or StagedProperties.Successor
-        or TableMetadata.MoreLocationsProperty or TableProperties.Supplied;
+        or TableMetadata.MoreLocationsProperty or TableProperties.Supplied
+        or TableProperties.Folded or TableProperties.Producers or TableProperties.Offsets or TableProperties.Fence
+        or TableProperties.Horizon;
 
     public JsonNode Decode()
     {

@@ -37,7 +37,9 @@ internal partial class TableNames(TableEnvironment parts, TableRoots roots)
 
     public virtual async Task<TableState?> FindAsync(TableName name, CancellationToken cancellationToken)
     {
-        TableState? state = FindCachedId(name) is { } id ? await roots.ReadAsync(id, cancellationToken) : null;
+        TableState? state = FindCachedId(name) is { } id
+            ? await ReadIfNamedAsync(name, id, roots.ReadAsync(id, cancellationToken), cancellationToken)
+            : null;
         if (state?.IsCalled(name) != true)
         {
             _ids.Remove(name.Key);
@@ -48,9 +50,23 @@ internal partial class TableNames(TableEnvironment parts, TableRoots roots)
     }
 
     public async Task<TableOutline?> FindOutlineAsync(TableName name, CancellationToken cancellationToken) =>
-        FindCachedId(name) is { } id && await roots.ReadOutlineAsync(id, cancellationToken) is { } outline && outline.IsCalled(name)
+        FindCachedId(name) is { } id && await ReadOutlineAsync(name, id, cancellationToken) is { } outline && outline.IsCalled(name)
             ? outline
             : (await FindAsync(name, cancellationToken))?.Outline;
+
+    /// <inheritdoc cref="ReadIfNamedAsync"/>
+    public Task<TableOutline?> ReadOutlineAsync(TableName name, string id, CancellationToken cancellationToken) =>
+        ReadIfNamedAsync(name, id, roots.ReadOutlineAsync(id, cancellationToken), cancellationToken);
+
+    /// <summary>Reads a table by an ID that is known from earlier. Returns null if the name's object points elsewhere now.</summary>
+    /// <remarks>A restore that deletes nothing can give a name back to an earlier table, while the later one still claims it.</remarks>
+    public virtual async Task<T?> ReadIfNamedAsync<T>(TableName name, string id, Task<T?> reading, CancellationToken cancellationToken)
+        where T : class
+    {
+        Task<StoredObject?> naming = parts.Store.ReadAsync(name.Key, cancellationToken);
+        await Task.WhenAll(reading, naming);
+        return await naming is { } stored && IdIn(stored) != id ? null : await reading;
+    }
 
     /// <summary>The id that the object of a name points to, whether or not the name counts.</summary>
     public async Task<string?> FindHolderAsync(TableName name, CancellationToken cancellationToken) =>

@@ -16,6 +16,12 @@ internal sealed class TableOutline
     /// <summary>The ETag of the root.</summary>
     public required string ETag { get; init; }
 
+    /// <summary>The version of the root.</summary>
+    public long Version { get; init; }
+
+    /// <inheritdoc cref="TableProperties.Horizon"/>
+    public long Horizon { get; init; }
+
     public required TableName Name { get; init; }
 
     public required DateTimeOffset? Dropped { get; init; }

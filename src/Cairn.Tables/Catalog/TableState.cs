@@ -21,6 +21,8 @@ internal sealed class TableState
         {
             Id = id,
             ETag = etag,
+            Version = root.Version,
+            Horizon = Decode<long>(TableProperties.Horizon),
             Name = TableName.Parse(properties[TableProperties.Name]),
             Dropped = Decode<long?>(TableProperties.Dropped) is { } time ? DateTimeOffset.FromUnixTimeMilliseconds(time) : null,
             IsManaged = properties.ContainsKey(TableProperties.Settings),
@@ -79,6 +81,9 @@ internal sealed class TableState
     public FileTarget Target => new(Metadata.Location, SettingRules.FindSortColumns(Settings, Metadata.Columns));
 
     public bool IsCalled(TableName name) => Outline.IsCalled(name);
+
+    /// <summary>Whether a restore of the bucket has undone the commit of a state that was read before this one.</summary>
+    public bool HasUndone(TableState earlier) => Root.Includes(earlier.Root) == false;
 
     public TableState RequireManaged()
     {

@@ -54,6 +54,7 @@ internal static class LogFence
             table = null;
         }
 
-        return table?.IsCalled(before.Name) == true;
+        // The horizon passes a writer only if its put has taken more than an hour, or if the bucket was restored meanwhile.
+        return table?.IsCalled(before.Name) == true && table.Horizon <= before.Version;
     }
 }

@@ -28,6 +28,8 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
 
     private TableRoots? SharedRoots { get; init; }
 
+    public LogLeftovers Leftovers => field ??= new(store, LoadAsync);
+
     /// <summary>Returns a reader for the tables as one session sees them. It shares the cache of this one.</summary>
     public LogReader ForSession(TableNames ownNames, TableRoots ownRoots, TableDrafts drafts) =>
         new(store, ownNames, ownRoots, memory) { Objects = Objects, Drafts = drafts, SharedRoots = roots };
@@ -45,7 +47,8 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
                 return null;
             }
 
-            if (await FindAsync(id, cancellationToken) is { } view && view.State.IsCalled(name))
+            if (await names.ReadIfNamedAsync(name, id, FindAsync(id, cancellationToken), cancellationToken) is { } view
+                && view.State.IsCalled(name))
             {
                 return view;
             }
@@ -57,10 +60,10 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
     {
         if (Drafts?.FindIsolated(id) is { } isolated)
         {
-            return new TableView(isolated, []);
+            return new TableView(isolated, Drafts.GetPinnedLog(isolated));
         }
 
-        for (IEnumerable<LogEntry> confirmed = []; ;)
+        for (HashSet<LogEntry>? earlier = null; ;)
         {
             List<LogEntry> listed = await LogEntry.ListAsync(store, StoreKeys.LogOf(id), cancellationToken);
             if (await roots.ReadAsync(id, cancellationToken) is not { } state)
@@ -68,21 +71,21 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
                 return null;
             }
 
-            // What precedes an object of one listing was put before it, so the next listing has it unless it is folded.
-            TableView view = new(state, listed);
-            if (!view.LateStarts.Except(confirmed).Any())
+            // Rows that only the second listing has were not acknowledged before this call, so they may wait.
+            List<LogEntry> leftovers = await Leftovers.FindAsync(state.Outline, listed, cancellationToken);
+            TableView view = new(state, listed, leftovers, entry => earlier?.Contains(entry) == true);
+            if (earlier is not null || !view.HasGap)
             {
                 return view;
             }
 
-            confirmed = view.LateStarts;
+            earlier = [.. listed];
         }
     }
 
     /// <exception cref="FileGoneException">An object was folded in the meantime.</exception>
     public Task<List<LogObject>> LoadAsync(IEnumerable<LogEntry> entries, CancellationToken cancellationToken) =>
-        StoreCalls.MapAsync(entries, async entry =>
-            Objects.Find(entry.Identity) ?? Remember(await ReadObjectAsync(entry, cancellationToken)));
+        StoreCalls.MapAsync(entries, entry => LoadAsync(entry, cancellationToken));
 
     /// <summary>Returns the table's columns, including those that exist only in its log.</summary>
     public async Task<IReadOnlyList<Column>> ReadColumnsAsync(TableView table, CancellationToken cancellationToken) =>
@@ -108,6 +111,9 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
         Array.ForEach(entries, entry => Objects.Remove(entry.Identity));
         return roots.TidyAsync(entries.Select(entry => entry.Key), cancellationToken);
     }
+
+    private async Task<LogObject> LoadAsync(LogEntry entry, CancellationToken cancellationToken) =>
+        Objects.Find(entry.Identity) ?? Remember(await ReadObjectAsync(entry, cancellationToken));
 
     private async Task<LogObject> ReadObjectAsync(LogEntry entry, CancellationToken cancellationToken)
     {

@@ -22,6 +22,7 @@ internal sealed class TableCore
 
     public TableCore(TableServiceParts parts)
     {
+        parts = parts with { Home = new TableHome(parts) };
         Parts = parts;
         Nodes = new NodeRegistry(parts);
         Roots = new TableRoots(parts) { Nodes = Nodes };
@@ -66,6 +67,8 @@ internal sealed class TableCore
     public ITableStore Store => Parts.Store;
 
     public TimeProvider Time => Parts.Time;
+
+    public TableHome Home => Parts.Home!;
 
     public TableRoots Roots { get; }
 
@@ -174,6 +177,7 @@ internal sealed class TableCore
             // CREATE TABLE AS fills its table in the dropped state. A renamed table may already have been copied.
             if (newest.Dropped != planned.Dropped
                 || newest.Name != planned.Name
+                || newest.HasUndone(planned)
                 || SerialCounters.MayRepeat(planned, files, newest)
                 || await RowConflicts.FindAsync(this, planned, planned, files, newest, cancellationToken) is not null)
             {
@@ -259,7 +263,7 @@ internal sealed class TableCore
         async Task<MetadataEdit?> ChangeAsync(TableState state)
         {
             SnapshotFiles now = await ReadFilesAsync(state, cancellationToken);
-            MetadataEdit? edit = state.Dropped is null && change.CanApply(before, now) ? begin(state) : null;
+            MetadataEdit? edit = state.Dropped is null && !state.HasUndone(planned) && change.CanApply(before, now) ? begin(state) : null;
             if (edit is not null)
             {
                 await new SnapshotWriter(Parts).AddAsync(edit, state.Metadata, now, change, cancellationToken);

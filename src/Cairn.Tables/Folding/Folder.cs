@@ -3,6 +3,7 @@ using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
+using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Folding;
 
@@ -15,15 +16,8 @@ namespace Cairn.Tables.Folding;
 internal sealed class Folder(TableCore core)
 {
     private const int Rounds = 100;
-    private const long IdleLaneBytes = 128;
 
-    // A lane is forgotten when it has had no object for this long. A put that was delayed even longer would double its rows.
-    private static readonly TimeSpan NodeLaneLife = TimeSpan.FromHours(1);
-
-    // Since when this node has seen each lane at its number, by its own steady clock, since wall clocks can jump.
-    // The cache always has space for the lanes of one table, which could otherwise never be forgotten.
-    private readonly LruCache<Dictionary<(string Lane, long Number), long>> _idle =
-        new(Math.Max(core.Parts.Memory.ScaleCache(16 << 20), 2 * TableLimits.Lanes * IdleLaneBytes));
+    private readonly IdleLanes _idle = new(core.Parts);
 
     /// <summary>With unique ids, files that were added since a plan may have the ids that it writes.</summary>
     public static bool KeepsIdsUnique(TableState planned, TableState newest) =>
@@ -64,11 +58,12 @@ internal sealed class Folder(TableCore core)
     public Task<TableState?> FoldAsync(string id, string trigger, CancellationToken cancellationToken) => TableCore.PlanAsync(async () =>
     {
         long began = core.Time.GetTimestamp();
-        if (await ChooseAsync(id, cancellationToken) is not var (view, chosen)) // (1)
+        if (await ChooseAsync(id, cancellationToken) is not var (view, chosen, maxHorizon)) // (1)
         {
             return null;
         }
 
+        await core.Log.Leftovers.RemoveAsync(view.State.Outline, view.Leftovers, cancellationToken);
         if (chosen.Count == 0)
         {
             await core.Log.RemoveAsync(view.Folded, cancellationToken);
@@ -98,7 +93,7 @@ internal sealed class Folder(TableCore core)
             await core.Log.RemoveAsync(view.Folded.Concat(entries), cancellationToken); // (5)
             return folded;
 
-            MetadataEdit? Begin(TableState newest) => KeepsIdsUnique(state, newest) ? Advance(view, newest, chosen) : null;
+            MetadataEdit? Begin(TableState newest) => KeepsIdsUnique(state, newest) ? Advance(view, newest, chosen, maxHorizon) : null;
         }
         catch (TableException)
         {
@@ -122,7 +117,7 @@ internal sealed class Folder(TableCore core)
         return core.Parts.Engine.WriteAsync(new WriteJob(scan, state.Target with { MovesRows = isFlush }, replaced), cancellationToken);
     }
 
-    private async Task<(TableView View, List<(LogEntry Entry, LogObject Rows)> Chosen)?> ChooseAsync(
+    private async Task<(TableView View, List<(LogEntry Entry, LogObject Rows)> Chosen, long MaxHorizon)?> ChooseAsync(
         string id, CancellationToken cancellationToken)
     {
         TableView? view = await core.Log.FindAsync(id, cancellationToken);
@@ -140,30 +135,33 @@ internal sealed class Folder(TableCore core)
             return null;
         }
 
-        return (view, FoldPlan.Choose(view, await core.Log.LoadAsync(view.Unfolded, cancellationToken), cut, core.Parts));
+        List<LogObject> objects = await core.Log.LoadAsync(view.Unfolded, cancellationToken);
+        List<(LogEntry Entry, LogObject Rows)> chosen = FoldPlan.Choose(view, objects, cut, core.Parts);
+        return (view, chosen, LogLeftovers.FindMaxHorizon(objects.Except(chosen.Select(item => item.Rows))));
     }
 
-    /// <returns>Null: another fold has taken some of these objects.</returns>
-    private MetadataEdit? Advance(TableView view, TableState newest, List<(LogEntry Entry, LogObject Rows)> chosen)
+    /// <returns>Null: another fold has taken some of these objects, or a restore has replaced the table.</returns>
+    private MetadataEdit? Advance(TableView view, TableState newest, List<(LogEntry Entry, LogObject Rows)> chosen, long maxHorizon)
     {
         LogEntry[] entries = [.. chosen.Select(item => item.Entry)];
-        if (entries.Any(entry => newest.Folded.GetValueOrDefault(entry.Lane) != view.State.Folded.GetValueOrDefault(entry.Lane)))
+        if (newest.HasUndone(view.State)
+            || entries.Any(entry => newest.Folded.GetValueOrDefault(entry.Lane) != view.State.Folded.GetValueOrDefault(entry.Lane)))
         {
             return null;
         }
 
-        HashSet<string> listed = [.. view.Listed.Select(entry => entry.Lane)];
-        Dictionary<(string Lane, long Number), long> known = _idle.Find(newest.Id) ?? [], idle = newest.Folded
-            .Where(lane => !listed.Contains(lane.Key) && !LogEntry.IsOfSource(lane.Key))
-            .Select(lane => (lane.Key, lane.Value))
-            .ToDictionary(lane => lane, lane => known.GetValueOrDefault(lane, core.Time.GetTimestamp()));
-        _idle.Put(newest.Id, idle, idle.Count * IdleLaneBytes);
-        Dictionary<string, long> folded = new(newest.Folded.Where(lane => !idle.TryGetValue((lane.Key, lane.Value), out long since)
-            || core.Time.GetElapsedTime(since) < (LogEntry.IsOfNode(lane.Key) ? NodeLaneLife : ProducerLimit.Life)));
-        Array.ForEach(entries, entry => folded[entry.Lane] = entry.Number);
+        Dictionary<string, long> forgotten = _idle.ChooseForgotten(newest, view.Listed, maxHorizon);
+        Dictionary<string, long> folded = new(newest.Folded.Where(lane => !forgotten.ContainsKey(lane.Key)));
+        foreach (LogEntry entry in entries)
+        {
+            ReplayLanes.OpenGap(folded, entry, core.Parts.NewId);
+            folded[entry.Lane] = entry.Number;
+        }
+
         ReplayLanes.KeepTogether(newest.Folded, folded);
         MetadataEdit edit = core.Roots.Edit(newest).SetProperty(TableProperties.Folded, JsonText.EncodeText(folded));
         ProducerLimit.Record(edit, newest, folded);
+        LogLeftovers.RaiseHorizon(edit, newest, forgotten.Values);
         return TableOffsets.Set(edit, newest, chosen
             .Where(item => item.Rows.Header.Offset is not null)
             .Select(item => (item.Entry.Lane, item.Rows.Header.Offset!)));

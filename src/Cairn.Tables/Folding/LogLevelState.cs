@@ -23,6 +23,9 @@ internal sealed class LogLevelState
 
     public long Rows { get; set; }
 
+    /// <summary>The log comes from a copy and has not been flushed here, so most of its objects may be leftovers.</summary>
+    public bool IsInherited { get; set; }
+
     /// <summary>Rows that this node has taken since the last listing.</summary>
     public long NewRows { get; set; }
 }

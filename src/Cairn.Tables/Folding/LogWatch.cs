@@ -29,6 +29,7 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
     private readonly Lock _gate = new();
     private readonly Dictionary<string, LogLevelState> _logs = [];
     private TaskCompletionSource _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private bool _hasRested;
 
     public LogBacklog Backlog
     {
@@ -50,7 +51,8 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
         {
             bool wasIdle = _logs.Count == 0;
             LogLevelState log = LevelOf(table.Id);
-            if (log.SizeBytes >= core.Parts.Memory.ScaleCache(TableLimits.LogBytes) || log.Objects >= TableLimits.LogObjects)
+            bool isFull = log.SizeBytes >= core.Parts.Memory.ScaleCache(TableLimits.LogBytes) || log.Objects >= TableLimits.LogObjects;
+            if (isFull && !log.IsInherited)
             {
                 throw new TableException(TableError.Busy, $"The log of {table.Name} is full because rows arrive faster than they are "
                     + "flushed. Try again in a moment. To avoid this, send larger batches or load files.");
@@ -77,6 +79,12 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
     /// <summary>Lists the logs once and flushes those that are due. Returns the delay before the next round.</summary>
     public async ValueTask<TimeSpan?> StepAsync(CancellationToken cancellationToken)
     {
+        if (await core.Home.IsCopyAsync(cancellationToken))
+        {
+            Rest();
+            return IdlePause;
+        }
+
         long began = core.Time.GetTimestamp();
         ILookup<string, LogEntry> listed =
             (await LogEntry.ListAsync(core.Store, StoreKeys.Log, cancellationToken)).ToLookup(entry => entry.TableId);
@@ -111,6 +119,22 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
         await wake.Task;
     }
 
+    private void Rest()
+    {
+        lock (_gate)
+        {
+            _logs.Clear();
+            _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        }
+
+        if (!_hasRested)
+        {
+            _hasRested = true;
+            core.Events.OnNoted("The tables bucket is a copy. Its tables can be read, and are neither flushed nor "
+                + "maintained until a client writes to one of them here.");
+        }
+    }
+
     private List<(string Id, LogLevelState Log)> Note(ILookup<string, LogEntry> listed)
     {
         lock (_gate)
@@ -124,8 +148,10 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
                 }
 
                 (log.Objects, log.SizeBytes, log.Rows, log.NewRows) = (listed[id].Count(), listed[id].Sum(entry => entry.SizeBytes), 0, 0);
+                log.IsInherited |= _hasRested;
             }
 
+            _hasRested = false;
             _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
             return [.. listed.Select(table => (table.Key, _logs[table.Key])).OrderBy(pair => pair.Item2.Since)];
         }
@@ -166,9 +192,9 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
         TimeSpan age = core.Time.GetElapsedTime(log.Since), interval = state.Settings.FlushIntervalSeconds > 0
             ? TimeSpan.FromSeconds(state.Settings.FlushIntervalSeconds)
             : core.Parts.Options.FoldInterval;
-        if (isOwner && state.Dropped is null)
+        if (isOwner && state.Dropped is null && !log.IsInherited)
         {
-            await CountAsync(log, TableView.ChooseUnfolded(state, listed), cancellationToken);
+            await CountAsync(log, TableView.ChooseUnfolded(state, listed, static _ => true), cancellationToken);
         }
 
         // The pause between two rounds counts towards the interval.
@@ -177,11 +203,18 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
             : log.SizeBytes >= core.Parts.ScaleJob(FoldBytes) * (isOwner ? 1 : 2) ? "size"
             : log.Objects >= FoldObjects * (isOwner ? 1 : 4) ? "size"
             : null;
-        if (trigger is not null)
+        if (trigger is not null && !await core.Home.IsCopyAsync(cancellationToken))
         {
             log.Since = core.Time.GetTimestamp();
-            await folder.FoldAsync(id, trigger, cancellationToken);
-            (log.Oldest, log.Objects, log.SizeBytes, log.Rows) = (null, 0, 0, 0);
+            try
+            {
+                await folder.FoldAsync(id, trigger, cancellationToken);
+                (log.Oldest, log.Objects, log.SizeBytes, log.Rows) = (null, 0, 0, 0);
+            }
+            finally
+            {
+                log.IsInherited = false;
+            }
         }
     }
 

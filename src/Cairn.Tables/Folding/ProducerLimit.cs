@@ -4,7 +4,6 @@ using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
-using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Folding;
 
@@ -24,10 +23,14 @@ internal static class ProducerLimit
     /// <summary>Adds the records to a commit that sets these flushed numbers.</summary>
     public static MetadataEdit Record(MetadataEdit edit, TableState table, IReadOnlyDictionary<string, long> folded)
     {
-        Dictionary<string, long> known = ReadTimes(table, folded);
+        Dictionary<string, (long SinceMs, long Version)> known = ReadRecords(table, folded);
         Dictionary<string, long[]> records = folded.Where(lane => LogEntry.IsOfProducer(lane.Key)).ToDictionary(
             lane => lane.Key,
-            lane => new[] { lane.Value, Math.Min(known.GetValueOrDefault(lane.Key, edit.NowMs), edit.NowMs) });
+            lane =>
+            {
+                (long sinceMs, long version) = known.GetValueOrDefault(lane.Key, (edit.NowMs, table.Root.Version + 1));
+                return new[] { lane.Value, Math.Min(sinceMs, edit.NowMs), version };
+            });
         return edit.SetProperty(TableProperties.Producers, records.Count < MinRecorded ? null : JsonText.EncodeText(records));
     }
 
@@ -41,11 +44,15 @@ internal static class ProducerLimit
         }
 
         // The first check keeps a stream of refused requests from delaying the table's commits.
-        if (Forget(core, state, listed: []) is not null)
+        if (Forget(core, state, listed: [], long.MaxValue) is not null)
         {
-            List<LogEntry> log = await LogEntry.ListAsync(core.Store, StoreKeys.LogOf(table.Id), cancellationToken);
-            HashSet<string> listed = [.. log.Select(entry => entry.Lane)];
-            state = await core.Roots.EditAsync(table.Id, newest => Forget(core, state = newest, listed), cancellationToken) ?? state;
+            state = await TableCore.PlanAsync(async () =>
+            {
+                TableView? view = await core.Log.FindAsync(table.Id, cancellationToken);
+                HashSet<string> listed = [.. view?.Listed.Select(entry => entry.Lane) ?? []];
+                long maxHorizon = LogLeftovers.FindMaxHorizon(await core.Log.LoadAsync(view?.Unfolded ?? [], cancellationToken));
+                return await core.Roots.EditAsync(table.Id, newest => Forget(core, state = newest, listed, maxHorizon), cancellationToken);
+            }) ?? state;
         }
 
         if (IsReached(state.Folded))
@@ -60,26 +67,30 @@ internal static class ProducerLimit
         && folded.Keys.Count(lane => LogEntry.IsOfProducer(lane) && !ReplayLanes.IsReplay(lane)) >= TableLimits.Lanes;
 
     /// <returns>Null if every producer has a record, and none is idle.</returns>
-    private static MetadataEdit? Forget(TableCore core, TableState table, HashSet<string> listed)
+    private static MetadataEdit? Forget(TableCore core, TableState table, HashSet<string> listed, long maxHorizon)
     {
-        Dictionary<string, long> times = ReadTimes(table, table.Folded);
+        Dictionary<string, (long SinceMs, long Version)> records = ReadRecords(table, table.Folded);
         long idleMs = (core.Time.GetExpiryTime() - Life).ToUnixTimeMilliseconds();
-        Dictionary<string, long> kept = new(table.Folded.Where(lane =>
-            listed.Contains(lane.Key) || times.GetValueOrDefault(lane.Key, long.MaxValue) > idleMs));
+        Dictionary<string, long> forgotten = records
+            .Where(lane => !listed.Contains(lane.Key) && lane.Value.SinceMs <= idleMs && lane.Value.Version <= maxHorizon)
+            .ToDictionary(lane => lane.Key, lane => lane.Value.Version);
+        Dictionary<string, long> kept = new(table.Folded.Where(lane => !forgotten.ContainsKey(lane.Key)));
         ReplayLanes.KeepTogether(table.Folded, kept);
-        if (!IsReached(table.Folded) || (kept.Count == table.Folded.Count && times.Count == kept.Keys.Count(LogEntry.IsOfProducer)))
+        if (!IsReached(table.Folded) || (kept.Count == table.Folded.Count && records.Count == kept.Keys.Count(LogEntry.IsOfProducer)))
         {
             return null;
         }
 
-        return Record(core.Roots.Edit(table).SetProperty(TableProperties.Folded, JsonText.EncodeText(kept)), table, kept);
+        MetadataEdit edit = core.Roots.Edit(table).SetProperty(TableProperties.Folded, JsonText.EncodeText(kept));
+        return Record(LogLeftovers.RaiseHorizon(edit, table, forgotten.Values), table, kept);
     }
 
-    /// <summary>Returns since when each lane has had its number, in milliseconds since 1970.</summary>
-    private static Dictionary<string, long> ReadTimes(TableState table, IReadOnlyDictionary<string, long> folded) => JsonText
+    /// <summary>Returns since when each lane has had its number, in milliseconds since 1970 and as a version of the root.</summary>
+    private static Dictionary<string, (long SinceMs, long Version)> ReadRecords(
+        TableState table, IReadOnlyDictionary<string, long> folded) => JsonText
         .Decode<Dictionary<string, long[]>>(
             Encoding.UTF8.GetBytes(table.Metadata.Properties.GetValueOrDefault(TableProperties.Producers, "{}")),
             $"The property {TableProperties.Producers}")
-        .Where(record => record.Value is [var number, _] && folded.GetValueOrDefault(record.Key, -1) == number)
-        .ToDictionary(record => record.Key, record => record.Value[1]);
+        .Where(record => record.Value is [var number, _, _] && folded.GetValueOrDefault(record.Key, -1) == number)
+        .ToDictionary(record => record.Key, record => (record.Value[1], record.Value[2]));
 }

@@ -24,6 +24,9 @@ public sealed record DataFile(string Path, long Rows, long SizeBytes)
     /// <summary>The data sequence number, or 0 for a file that is not committed yet.</summary>
     public long SequenceNumber { get; init; }
 
+    /// <summary>The snapshot that added the file, or 0 for a file that is not committed yet.</summary>
+    public long SnapshotId { get; init; }
+
     /// <summary>Null if only the day is known, or if the manifest's tuple does not match its spec.</summary>
     public Partition? Partition { get; init; }
 
@@ -45,6 +48,9 @@ public sealed record DataFile(string Path, long Rows, long SizeBytes)
 
     /// <summary>The key in the bucket.</summary>
     public string Key => StoreKeys.KeyOf(Path);
+
+    /// <summary>Tells the file from others that an engine has stored under the same path, before or after it.</summary>
+    public string Identity => $"{SnapshotId} {SizeBytes} {Path}";
 
     internal TableException UnknownPartition() =>
         TableException.Invalid($"The partition of the file {Path} does not match its spec. Compact the table with another engine.");

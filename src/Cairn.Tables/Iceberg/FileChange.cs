@@ -21,7 +21,7 @@ internal sealed record FileChange(string Operation, IReadOnlyList<DataFile> Adde
     {
         HashSet<string?> touched = [.. Removed.Select(scan => scan.File.Path), .. Added.Select(file => file.ReferencedPath)];
         IEnumerable<(string, string)> Pairs(SnapshotFiles files) => files.Scans.Where(scan => touched.Contains(scan.File.Path))
-            .SelectMany(scan => scan.Deletes.Append(scan.File).Select(file => (scan.File.Path, file.Path)));
+            .SelectMany(scan => scan.Deletes.Append(scan.File).Select(file => (scan.File.Path, file.Identity)));
         return Pairs(planned).ToHashSet().SetEquals(Pairs(now));
     }
 }

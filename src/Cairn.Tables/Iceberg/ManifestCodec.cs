@@ -53,14 +53,15 @@ internal static class ManifestCodec
         return AvroFile.Read(content, Ids).ConvertAll(record =>
         {
             long number = record.FindLong(3) ?? manifest.SequenceNumber;
+            long snapshotId = record.FindLong(1) ?? manifest.SnapshotId;
             return new ManifestEntry(
                 record.GetLong(0) is >= 0 and <= 2 and var status
                     ? (EntryStatus)status
                     : throw new InvalidDataException("A manifest entry has an unknown status."),
-                record.FindLong(1) ?? manifest.SnapshotId,
+                snapshotId,
                 number,
                 record.FindLong(4) ?? manifest.SequenceNumber,
-                DecodeFile(record.Get<AvroRecord>(2), number, table.IsPartitionedByDay, partitions));
+                DecodeFile(record.Get<AvroRecord>(2), number, table.IsPartitionedByDay, partitions) with { SnapshotId = snapshotId });
         });
     }
 

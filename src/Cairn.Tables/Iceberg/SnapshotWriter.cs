@@ -17,6 +17,7 @@ internal sealed class SnapshotWriter(TableEnvironment parts)
     public async Task AddAsync(
         MetadataEdit edit, TableMetadata table, SnapshotFiles before, FileChange change, CancellationToken cancellationToken)
     {
+        await StoreCalls.MapAsync(change.Added, file => DemandStoredAsync(file, cancellationToken));
         long id = (long)(parts.Entropy.NextUInt64() % SnapshotIds) + 1, number = table.LastSequenceNumber + 1;
         HashSet<string> removed = FindRemoved(before, change);
         bool merges = before.Manifests.Count(old => old.Entries.Count < SmallManifestFiles) >= SmallManifestsKept;
@@ -60,6 +61,23 @@ internal sealed class SnapshotWriter(TableEnvironment parts)
         edit.AdvanceSerials(change.Added);
         edit.AddSnapshot(snapshot);
         edit.SetRef(TableMetadata.MainBranch, id);
+    }
+
+    /// <summary>A restore of the bucket removes the files that a load or a transaction has written but not committed.</summary>
+    private async Task<DataFile> DemandStoredAsync(DataFile file, CancellationToken cancellationToken)
+    {
+        if ((await parts.Store.ListAsync(file.Key, "", cancellationToken)).Objects.Count == 0)
+        {
+            throw new TableException(
+                TableError.Conflict,
+                $"The new file {file.Key} was removed before its commit, for example by a restore of the bucket. "
+                + "No rows were changed; try again.")
+            {
+                Condition = SqlCondition.SerializationFailure,
+            };
+        }
+
+        return file;
     }
 
     /// <summary>The data files that go, and the delete files that apply to no other.</summary>

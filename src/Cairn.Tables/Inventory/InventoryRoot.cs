@@ -19,6 +19,9 @@ public sealed record InventoryRoot
     /// <summary>The rows reflect the change log up to this position.</summary>
     public long Position { get; init; }
 
+    /// <summary>The writer confirms no position beyond this one. Earlier releases do, and drop this field.</summary>
+    public bool IsPositionConfirmed { get; init; }
+
     /// <summary>The value in the model for which the rows were written, as is InventoryId.</summary>
     public DateTimeOffset Since { get; init; }
 
@@ -47,6 +50,8 @@ public sealed record InventoryRoot
 
     public bool HasCompleteInventory(InventoryModel model) =>
         InventoryId is not null && InventoryId == model.InventoryId && Since == model.Since && Backfill is null;
+
+    public bool IsSameAs(InventoryRoot? other) => other is not null && other.ETag == ETag;
 
     internal IReadOnlyList<RowRun> RunsOf(bool isJournal) => isJournal ? Journal : Inventory;
 

@@ -38,27 +38,35 @@ public sealed class InventoryWriter
     /// <summary>Why merges are failing; null if they work.</summary>
     public string? Error => _flush.Error ?? _compaction.Error;
 
-    /// <summary>Begins a batch that brings the tables in line with their configuration.</summary>
+    /// <summary>The root as this writer has left it; null before its first batch.</summary>
+    public InventoryRoot? LastRoot { get; private set; }
+
+    /// <summary>Begins a batch that brings the tables in line with their configuration, and repairs them after a restore.</summary>
     /// <param name="root">The stored root.</param>
     /// <param name="model">The configuration, which was read after the root.</param>
+    /// <param name="confirmed">The position before which the change log may have dropped its segments.</param>
     /// <param name="isStarted">A root has been stored before.</param>
     /// <param name="cancellationToken">Nothing is changed.</param>
     public async Task<InventoryBatch> BeginAsync(
-        InventoryRoot root, InventoryModel model, bool isStarted, CancellationToken cancellationToken)
+        InventoryRoot root, InventoryModel model, long confirmed, bool isStarted, CancellationToken cancellationToken)
     {
         InventoryBatch batch = new(root);
         InventoryRoot next = root;
-        if (root.Since != model.Since || root.InventoryId != model.InventoryId)
+
+        // A restored store has a new change log, and a restored tables bucket may be behind the log. Either backup may
+        // lack files that were merged while it was taken.
+        bool hasGap = root.Since != model.Since || (root.IsPositionConfirmed && root.Position < confirmed);
+        HashSet<string>? present = hasGap || !root.IsSameAs(LastRoot) ? await _files.ListAsync(_id, cancellationToken) : null;
+        hasGap |= present?.IsSupersetOf(root.Keys) == false;
+        if (hasGap || root.InventoryId != model.InventoryId)
         {
             next = next with { InventoryId = model.InventoryId, Inventory = [], Backfill = model.InventoryId is null ? null : "" };
         }
 
-        if (root.Since != model.Since)
+        if (hasGap)
         {
-            // A restored store has a new change log, and its backup may lack files that were merged while it was taken.
-            HashSet<string> present = await _files.ListAsync(_id, cancellationToken);
-            RowRun[] journal = [.. root.Journal.Where(run => run.Files.All(file => present.Contains(file.Key)))];
-            next = next with { Since = model.Since, Position = 0, Journal = journal };
+            RowRun[] journal = [.. root.Journal.Where(run => run.Files.All(file => present!.Contains(file.Key)))];
+            next = next with { Since = model.Since, Position = root.Since == model.Since ? root.Position : 0, Journal = journal };
             if (isStarted || root.Version > 0)
             {
                 DateTimeOffset now = _parts.Time.GetUtcNow();
@@ -98,6 +106,7 @@ public sealed class InventoryWriter
             await _parts.Store.DeleteAllAsync(orphans.Union(batch.Stored.Keys.Except(root.Keys)), cancellationToken);
         }
 
+        LastRoot = root;
         _swept = isSweepDue ? _parts.Time.GetTimestamp() : _swept;
         long cutoff = root.ComputeCutoff(expiryDays, _parts.Time.GetExpiryTime());
         _flush.StartIfIdle(MergePlan.PlanFlush(root, cutoff));
@@ -116,6 +125,7 @@ public sealed class InventoryWriter
         {
             Version = version,
             Position = batch.Position,
+            IsPositionConfirmed = true,
             Inventory = runs[0],
             Journal = runs[1],
             HasVersions = root.HasVersions || rows.Any(row => row.Slot.Length > 0 || row.IsDeleteMarker == true),

@@ -13,7 +13,7 @@ internal sealed record LogEntry(string TableId, string Lane, long Number, long S
     public string Key => string.Create(CultureInfo.InvariantCulture, $"{StoreKeys.LogOf(TableId)}{Lane}/{Number:D12}");
 
     /// <summary>For caches. A producer that the table has forgotten can use a key again, with other rows.</summary>
-    public string Identity => IsOfNode(Lane) ? Key : $"{Key} of {Modified:O}";
+    public string Identity => IsOfNode(Lane) ? Key : $"{Key} of {Modified:O} {SizeBytes}";
 
     public static bool IsOfNode(string lane) => lane.StartsWith(NodePrefix, StringComparison.Ordinal);
 

@@ -28,6 +28,10 @@ internal sealed record LogHeader(
     /// <summary>Format 2 with an offset.</summary>
     public const int ExactSourceFormat = 4;
 
+    /// <summary>The version of the table's root just before the object was written. Earlier releases do not record it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Version { get; init; }
+
     /// <summary>In the lane of a Kafka source, how far the partition has been read with this object.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public PartitionOffset? Offset { get; init; }

@@ -69,9 +69,9 @@ public sealed class LogObject
         });
     }
 
-    internal static LogObject Encode(string key, IReadOnlyList<RowBatch> batches, long written, int? schema)
+    internal static LogObject Encode(string key, IReadOnlyList<RowBatch> batches, long written, TableOutline? table)
     {
-        LogHeader header = Describe(batches, written, schema);
+        LogHeader header = Describe(batches, written, table?.SchemaId) with { Version = table?.Version };
         return new LogObject(key, header, GzipLines.Pack(JsonText.Encode(header), batches.Select(batch => batch.Lines)));
     }
 

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Cairn.Tables.Log;
 
-/// <summary>Lets a producer send again the batches that a restore of the catalog has removed.</summary>
+/// <summary>Lets a producer send again the batches that a restore has removed.</summary>
 /// <remarks>
 /// Purpose: the number of a lane never falls, because a flush may still be deleting its objects, and a producer that
 /// sends nothing again must be able to continue. Each removed range of batches gets a lane of its own instead.
@@ -61,8 +61,18 @@ internal static class ReplayLanes
         {
             if (after < last)
             {
-                lanes[string.Create(CultureInfo.InvariantCulture, $"{lane}.{last}.{restoreId[^MarkLength..]}")] = after;
+                lanes[NameOf(lane, last, restoreId)] = after;
             }
+        }
+    }
+
+    /// <summary>Adds a lane for the batches that a flush skips, because a restore of the bucket has removed them.</summary>
+    public static void OpenGap(Dictionary<string, long> folded, LogEntry next, Func<string> newId)
+    {
+        long after = folded.GetValueOrDefault(next.Lane);
+        if (LogEntry.IsOfProducer(next.Lane) && next.Number > after + 1)
+        {
+            folded[NameOf(OwnerOf(next.Lane), next.Number - 1, newId())] = after;
         }
     }
 
@@ -78,6 +88,9 @@ internal static class ReplayLanes
             }
         }
     }
+
+    private static string NameOf(string owner, long last, string id) =>
+        string.Create(CultureInfo.InvariantCulture, $"{owner}.{last}.{id[^MarkLength..]}");
 
     private static string OwnerOf(string lane) => IsReplay(lane) ? lane.Split('.')[0] : lane;
 

@@ -26,6 +26,11 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
         IReadOnlySet<string> backupTags = await backups.ListTagsAsync(cancellationToken);
         foreach (ListedObject root in await core.Store.ListAllAsync(StoreKeys.Roots, cancellationToken))
         {
+            if (await core.Home.IsCopyAsync(cancellationToken))
+            {
+                return;
+            }
+
             string id = root.Key[StoreKeys.Roots.Length..];
             try
             {

@@ -11,7 +11,8 @@ namespace Cairn.Tables.Nodes;
 /// Rule: a node is running if it has recently rewritten its object or responded to a question. The nodes of a store ask each other, so
 /// they need not wake the drives. They rewrite their objects only while a node is running that cannot be asked, such as a separate
 /// process or an older release, because that node sees nothing but the objects.
-/// Invariants: a node writes nothing before there is a table. Ages are compared by the store's clock alone.
+/// Invariants: a node writes nothing before there is a table, and nothing into a copy whose tables rest. Ages are compared by
+/// the store's clock alone.
 /// </remarks>
 internal sealed class NodeRegistry(TableEnvironment parts)
 {
@@ -37,7 +38,7 @@ internal sealed class NodeRegistry(TableEnvironment parts)
     private DateTimeOffset StoreTime =>
         _announced is { } last ? last.Item1 + parts.Time.GetElapsedTime(last.Item2) : parts.Time.GetUtcNow();
 
-    /// <summary>Whether the bucket has had a table.</summary>
+    /// <summary>Whether the bucket has had a table, and its tables do not rest.</summary>
     public bool IsInUse => _running.Length > 0;
 
     /// <summary>Whether every running node responds to questions. If so, none is a separate process or an older release.</summary>
@@ -61,6 +62,12 @@ internal sealed class NodeRegistry(TableEnvironment parts)
 
     public async Task AnnounceAsync(CancellationToken cancellationToken)
     {
+        if (await parts.Home!.IsCopyAsync(cancellationToken))
+        {
+            _running = [];
+            return;
+        }
+
         if (!IsInUse && (await parts.Store.ListAsync(StoreKeys.Names, "", cancellationToken)).Objects.Count == 0)
         {
             return;

@@ -47,6 +47,7 @@ internal sealed class ResultCache(TableEnvironment parts)
             {
                 ResultSeal seal = SealOf(key);
                 byte[] content = seal.Seal(0, page, parts.Entropy);
+                await parts.Home!.NotePutAsync(seal.KeyOf(0), cancellationToken);
                 await parts.Store.PutAsync(seal.KeyOf(0), content, PutCondition.None, cancellationToken);
             }
         }

@@ -63,6 +63,9 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
     public bool Fits([NotNullWhen(true)] TableOutline? later) =>
         later?.IsCalled(table.Name) == true && (!IsExact || later.Shape.Signature == table.Shape.Signature);
 
+    /// <summary>The name under which the rows were sent.</summary>
+    public TableName TableName => table.Name;
+
     /// <summary>Adds a row, or nothing if it is refused.</summary>
     /// <returns>The row's id, and a sentence if one of its values goes to the column _rest.</returns>
     /// <exception cref="TableException">Invalid: the row is refused.</exception>

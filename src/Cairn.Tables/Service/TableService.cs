@@ -103,7 +103,7 @@ public sealed class TableService : IAsyncDisposable
         return new TableSession(own, CreateQueries(own, new Folder(own)), Queries, commit);
     }
 
-    /// <summary>Starts the background jobs. They write nothing until a table exists.</summary>
+    /// <summary>Starts the background jobs. They write nothing until a table exists, and nothing into a copy.</summary>
     public void Start()
     {
         TableOptions options = _core.Parts.Options;
@@ -111,8 +111,7 @@ public sealed class TableService : IAsyncDisposable
         StartPeriodic(TableJobs.Announce, "Announcing this node", NodeRegistry.Interval, _nodes.AnnounceAsync);
         StartJob(TableJobs.Flush, PolicyOf("Listing the log", FailurePause) with { WaitAsync = _watch.WaitAsync }, _watch.StepAsync);
         StartPeriodic(TableJobs.Maintenance, "Maintenance", options.MaintenanceInterval, MaintainAsync);
-        StartPeriodic(TableJobs.Backup, "The backup", backupPause, stop =>
-            _nodes.Owns(StoreKeys.Backups) && _nodes.MayMaintain() ? Backups.KeepAsync(_nodes.CanAskAll, stop) : Task.CompletedTask);
+        StartPeriodic(TableJobs.Backup, "The backup", backupPause, BackUpAsync);
         if (_core.Parts.Sources is not null)
         {
             StartJob(TableJobs.Sources, PolicyOf("Reading the Kafka sources", FailurePause), _sources.StepAsync);
@@ -128,6 +127,9 @@ public sealed class TableService : IAsyncDisposable
 
     /// <summary>Checks that the store responds, with one cheap read.</summary>
     public Task PingAsync(CancellationToken cancellationToken) => _core.Store.ReadAsync(StoreKeys.Roots + "ping", cancellationToken);
+
+    /// <summary>Returns whether the bucket is a copy, whose tables rest until a client writes to one of them.</summary>
+    public Task<bool> IsCopyAsync(CancellationToken cancellationToken) => _core.Home.IsCopyAsync(cancellationToken);
 
     public Task<IReadOnlyList<TableNode>> ListNodesAsync(CancellationToken cancellationToken) => _nodes.ListAsync(cancellationToken);
 
@@ -168,13 +170,22 @@ public sealed class TableService : IAsyncDisposable
     private async Task MaintainAsync(CancellationToken cancellationToken)
     {
         await _core.Staged.RenewAsync(cancellationToken);
-        if (_nodes.MayMaintain())
+        bool isCopy = await _core.Home.IsCopyAsync(cancellationToken);
+        if (!isCopy && _nodes.MayMaintain())
         {
             await _maintenance.RunAsync(cancellationToken);
         }
-        else
+        else if (!isCopy || _core.Home.HasStoredResults)
         {
             await ResultPages.SweepAsync(_core.Parts, cancellationToken);
+        }
+    }
+
+    private async Task BackUpAsync(CancellationToken cancellationToken)
+    {
+        if (_nodes.Owns(StoreKeys.Backups) && _nodes.MayMaintain() && !await _core.Home.IsCopyAsync(cancellationToken))
+        {
+            await Backups.KeepAsync(_nodes.CanAskAll, cancellationToken);
         }
     }
 

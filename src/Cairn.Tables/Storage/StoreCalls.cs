@@ -60,6 +60,11 @@ internal static class StoreCalls
     public static async Task<string?> PutPatientlyAsync(
         this TableEnvironment parts, string key, byte[] content, PutCondition condition, CancellationToken cancellationToken)
     {
+        if (parts.Home is { } home)
+        {
+            await home.NotePutAsync(key, cancellationToken);
+        }
+
         for (int attempt = 1; ; attempt++)
         {
             try

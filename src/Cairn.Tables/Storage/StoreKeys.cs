@@ -6,6 +6,9 @@ namespace Cairn.Tables.Storage;
 /// <remarks>The log lies outside a table's location, because other engines delete all there that the metadata does not name.</remarks>
 public static class StoreKeys
 {
+    /// <summary>It sorts before the other keys, so a tool that copies in order brings it first.</summary>
+    public const string Home = "_cairn/active";
+
     public const string Names = "_cairn/names/";
     public const string Namespaces = "_cairn/namespaces/";
     public const string Roots = "_cairn/roots/";

@@ -20,6 +20,10 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
     /// <summary>Returns the IDs of the store's nodes that serve tables now. Null in a process that is not a node of the store.</summary>
     public Func<CancellationToken, Task<IEnumerable<string>>>? AskNodesAsync { get; init; }
 
+    /// <summary>Returns a name that no copy of the bucket has, followed by the names that the bucket may have had before.</summary>
+    public Func<CancellationToken, Task<string[]>> IdentifyBucketAsync { get; init; } =
+        static _ => Task.FromResult<string[]>(["bucket"]);
+
     /// <summary>Returns a secret that is not in the bucket. Only nodes with equal secrets share results.</summary>
     public Func<byte[]> GetCacheSecret { get; init; } = static () => [];
 
@@ -41,6 +45,9 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
     /// <summary>The same check for the defaults, the log and the retention of exact tables.</summary>
     public Func<string, CancellationToken, ValueTask<string?>> AllowFullExactTablesAsync { get; init; } =
         static (_, _) => default;
+
+    /// <summary>Null where tables are only read.</summary>
+    internal TableHome? Home { get; init; }
 
     /// <summary>Reserves memory for a large body or result, and waits briefly for it.</summary>
     /// <exception cref="TableException">Unavailable: other requests have it.</exception>

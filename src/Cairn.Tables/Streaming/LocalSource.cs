@@ -9,6 +9,9 @@ internal sealed class LocalSource(TableCore core, SourceDefinition definition, S
 {
     private const long UnknownLag = -1;
 
+    private const string Resting = "The tables bucket is a copy, so the source waits. To read the topic here, resume "
+        + "the source with: cairn sql source resume";
+
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
     private long _lag = UnknownLag;
@@ -33,6 +36,9 @@ internal sealed class LocalSource(TableCore core, SourceDefinition definition, S
     public bool HasTable { get; set; } = true;
 
     public string? Error { get; private set; }
+
+    /// <summary>Why no node consumes the topic; null if one does.</summary>
+    public string? Obstacle => Assignment.NodeCount > 0 ? null : Address is null ? SourceCatalog.Undecryptable : Resting;
 
     /// <summary>The lag of this node's partitions.</summary>
     public long? Lag
@@ -64,7 +70,7 @@ internal sealed class LocalSource(TableCore core, SourceDefinition definition, S
     public SourceMetrics ToMetrics(string? supervisorError)
     {
         // A node with another key is not at fault, as long as some node can consume the topic.
-        string? error = Assignment.NodeCount == 0 ? SourceCatalog.Undecryptable : Error ?? supervisorError;
+        string? error = Obstacle ?? Error ?? supervisorError;
         return counters.ToMetrics(definition.Name, definition.ComputeState(HasTable, error), Lag);
     }
 }

@@ -22,6 +22,9 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
     private const double GatheredPutsPerSecond = 20;
 
     private static readonly TimeSpan FetchWait = TimeSpan.FromSeconds(3);
+
+    // Each check lists the log, as a query does.
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);
     private static readonly Backoff Retries = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(5));
 
     private readonly SourceDefinition _source = local.Definition;
@@ -34,6 +37,7 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
     private TopicDescription _topic = new("", []);
     private List<LanePosition> _positions = [];
     private int[] _owned = [];
+    private long _checkedAt;
     private bool _isOutdated;
     private int _failures;
 
@@ -116,13 +120,29 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
             throw new TableException(TableError.NotFound, TopicLanes.Dropped);
         }
 
-        if (_isOutdated || !_owned.SequenceEqual(ListOwned()) || !Own.All(position => position.HoldsIn(table)))
+        if (_isOutdated || !_owned.SequenceEqual(ListOwned()) || !Own.All(position => position.HoldsIn(table))
+            || await HaveMovedAsync(table, cancellationToken))
         {
             _positions = await _lanes.ReadForAppendAsync(cancellationToken);
             _owned = ListOwned();
             _overlap.Reset();
+            _writer.Rewind(_positions);
             _isOutdated = false;
         }
+    }
+
+    /// <summary>The root says nothing about unflushed objects, and a restore of the bucket may have removed them.</summary>
+    private async Task<bool> HaveMovedAsync(TableOutline table, CancellationToken cancellationToken)
+    {
+        if (_time.GetElapsedTime(_checkedAt) < CheckInterval
+            || Own.All(position => position.Last.Number == table.Folded.GetValueOrDefault(position.Last.Lane)))
+        {
+            return false;
+        }
+
+        List<LanePosition> stored = await _lanes.ReadAsync(cancellationToken);
+        _checkedAt = _time.GetTimestamp();
+        return !Own.All(position => position.IsSameAs(stored.ElementAtOrDefault(position.Partition)));
     }
 
     private int[] ListOwned() => [.. Enumerable.Range(0, _positions.Count)

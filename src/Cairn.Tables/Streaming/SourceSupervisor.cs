@@ -53,8 +53,12 @@ internal sealed class SourceSupervisor(SourceParts parts, BackgroundWork backgro
         }
 
         ConsumerReport[] own = [.. sources.Where(each => each.Address is not null).Select(each => each.ToReport())];
-        List<ConsumerReport> reports = await ConsumerReports.ExchangeAsync(parts.Core, own, cancellationToken);
-        foreach (LocalSource former in _sources.Except(sources))
+
+        // A node of a store can decrypt only that store's own sources, so these continue in a restored bucket.
+        bool rests = (own.Length == 0 || parts.Core.Parts.AskNodesAsync is null)
+            && await parts.Core.Home.IsCopyAsync(cancellationToken);
+        List<ConsumerReport> reports = rests ? [] : await ConsumerReports.ExchangeAsync(parts.Core, own, cancellationToken);
+        foreach (LocalSource former in rests ? _sources : _sources.Except(sources))
         {
             if (_running.Remove(former, out CancellationTokenSource? stop))
             {
@@ -68,7 +72,7 @@ internal sealed class SourceSupervisor(SourceParts parts, BackgroundWork backgro
             long share = parts.Core.Parts.Memory.ScaleCache(AllFetchBytes) / sources.Length;
             source.FetchBytes = Math.Clamp(share, MinFetchBytes, MaxFetchBytes);
             source.Assignment = new PartitionAssignment(source.Definition.Name, reports);
-            if (source.Address is { } address && !_running.ContainsKey(source))
+            if (!rests && source.Address is { } address && !_running.ContainsKey(source))
             {
                 await StartAsync(source, address);
             }

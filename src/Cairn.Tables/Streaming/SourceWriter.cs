@@ -42,6 +42,16 @@ internal sealed class SourceWriter(SourceParts parts, SourceDefinition source, S
         }
     }
 
+    /// <summary>Forgets the objects beyond these positions, which a restore has removed and no flush will reach.</summary>
+    public void Rewind(List<LanePosition> positions)
+    {
+        Dictionary<string, long> ends = positions.ToDictionary(position => position.Last.Lane, position => position.Last.Number);
+        lock (_gate)
+        {
+            _unflushed.RemoveAll(item => item.Entry.Number > ends.GetValueOrDefault(item.Entry.Lane));
+        }
+    }
+
     /// <summary>Appends the messages that follow a position.</summary>
     /// <returns>The new position, or null if it must be read again.</returns>
     public async Task<LanePosition?> TryWriteAsync(

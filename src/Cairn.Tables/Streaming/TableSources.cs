@@ -39,6 +39,7 @@ public sealed class TableSources
     {
         SourceDefinition source = await _parts.Catalog.ReadAsync(name, cancellationToken);
         await _parts.LanesOf(source).ReadTableAsync(cancellationToken);
+        await _parts.Core.Home.ClaimAsync(cancellationToken);
         int moved = 0;
         if (source.Stop is not null || start is not null)
         {
@@ -81,7 +82,7 @@ public sealed class TableSources
     {
         if (local is not { IsConnected: true, Reader: { } reader })
         {
-            return (null, local.Assignment.NodeCount == 0 ? SourceCatalog.Undecryptable : local.Error);
+            return (null, local.Obstacle ?? local.Error);
         }
 
         try

@@ -2,6 +2,7 @@ using System.Globalization;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Folding;
+using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
@@ -70,7 +71,7 @@ internal sealed class TopicLanes(TableCore core, Folder folder, string tableId, 
                 end = new(partition, last, (await core.Log.LoadAsync([last], cancellationToken))[0].Header.Offset!);
             }
 
-            return end with { HasGap = listed[lane].Any(entry => entry.Number > end.Last.Number) };
+            return end with { LastListed = listed[lane].LastOrDefault()?.Number ?? 0 };
         });
     });
 
@@ -93,12 +94,7 @@ internal sealed class TopicLanes(TableCore core, Folder folder, string tableId, 
             if (!gaps.Add(broken.Last.Key))
             {
                 await folder.FoldAllAsync((await ReadTableAsync(cancellationToken)).Name, cancellationToken);
-                await core.Roots.EditAsync(
-                    tableId,
-                    table => table.Folded.GetValueOrDefault(broken.Last.Lane) == broken.Last.Number
-                        ? TableOffsets.Restart(core.Roots.Edit(table), table, [(broken.Last.Lane, broken.Offset)])
-                        : null,
-                    cancellationToken);
+                await core.Roots.EditAsync(tableId, table => VoidBehindGap(table, broken), cancellationToken);
             }
         }
     }
@@ -125,6 +121,18 @@ internal sealed class TopicLanes(TableCore core, Folder folder, string tableId, 
             await core.Parts.PutPatientlyAsync(entry.Key, content, PutCondition.Absent, cancellationToken); // (2)
         await LogFence.TryPassAsync(core.Roots, table, cancellationToken);
         return etag is null ? null : new LanePosition(position.Partition, entry, offset);
+    }
+
+    /// <summary>The objects behind the gap can be any distance ahead, because they belong to a later state of the table.</summary>
+    private MetadataEdit? VoidBehindGap(TableState table, LanePosition broken)
+    {
+        if (table.Folded.GetValueOrDefault(broken.Last.Lane) != broken.Last.Number)
+        {
+            return null;
+        }
+
+        Dictionary<string, long> folded = new(table.Folded) { [broken.Last.Lane] = broken.LastListed + TableOffsets.MaxLead };
+        return core.Roots.Edit(table).SetProperty(TableProperties.Folded, JsonText.EncodeText(folded));
     }
 
     private string LaneOf(int partition) =>

@@ -9,8 +9,8 @@ namespace Cairn.Tables.Writing;
 
 /// <summary>Writes one node's rows for one table as numbered log objects. Rows that arrive during a put share the next one.</summary>
 /// <remarks>
-/// Invariants: one number is under way at a time, and the next is used only after it is durable, so a lane has no gaps. If the
-/// outcome of a put stays unknown, the lane goes on under a new name.
+/// Invariants: one number is under way at a time, and the next is used only after it is durable, so only a restore leaves a gap,
+/// which readers skip. If the outcome of a put stays unknown, the lane goes on under a new name.
 /// </remarks>
 internal sealed class Lane(TableCore core, string tableId, SemaphoreSlim turns)
 {
@@ -121,10 +121,10 @@ internal sealed class Lane(TableCore core, string tableId, SemaphoreSlim turns)
         try
         {
             // The root tells what the names of columns mean now, and whether another node has dropped the table.
-            TableOutline? seen = await core.Roots.ReadOutlineAsync(tableId, CancellationToken.None);
+            TableOutline? seen = await core.Names.ReadOutlineAsync(batches[0].TableName, tableId, CancellationToken.None);
             if (seen is not null && Array.FindAll(batches, batch => batch.Fits(seen)) is [_, ..] fitting)
             {
-                await PutAsync(fitting, seen.SchemaId);
+                await PutAsync(fitting, seen);
                 await LogFence.PassAsync(core.Roots, seen, CancellationToken.None);
             }
 
@@ -136,13 +136,13 @@ internal sealed class Lane(TableCore core, string tableId, SemaphoreSlim turns)
         }
     }
 
-    private async Task PutAsync(RowBatch[] batches, int schema)
+    private async Task PutAsync(RowBatch[] batches, TableOutline table)
     {
         LogEntry entry = _last is { } last
             ? last with { Number = last.Number + 1 }
             : new(tableId, LogEntry.NodePrefix + core.Parts.NewId(), 1);
         long written = await core.Log.ReadNextTimeAsync(tableId, batches[0], core.Time.GetUtcNow(), CancellationToken.None);
-        LogObject item = LogObject.Encode(entry.Key, batches, written, schema);
+        LogObject item = LogObject.Encode(entry.Key, batches, written, table);
         _last = null;
         // Nobody else writes to this lane, so only an earlier try with the same bytes can be there. A condition would prevent nothing,
         // and would cost the store a second round of syncs.

@@ -18,6 +18,7 @@ internal static partial class ProducerLane
         TableCore core, string tableId, ProducerBatch producer, RowBatch batch, CancellationToken cancellationToken)
     {
         (LogEntry entry, bool follows, TableOutline? state) = await LocateAsync(core, EntryOf(tableId, producer), cancellationToken);
+        state = await core.Names.ReadIfNamedAsync(batch.TableName, tableId, Task.FromResult(state), cancellationToken);
         long folded = state?.Folded.GetValueOrDefault(entry.Lane) ?? 0;
         if (!batch.Fits(state) || entry.Number <= folded)
         {
@@ -27,7 +28,7 @@ internal static partial class ProducerLane
         if (!follows && entry.Number != folded + 1)
         {
             throw new TableException(TableError.Conflict, $"The producer {producer.Producer} has no batch {entry.Number - 1} in this "
-                + "table. Send batches in order, or start at 1 with a new producer name.");
+                + "table. Send batches in order, also those that a restore has removed, or start at 1 with a new producer name.");
         }
 
         if (entry.Number == 1 && !state.Folded.ContainsKey(entry.Lane))
@@ -36,19 +37,30 @@ internal static partial class ProducerLane
         }
 
         long written = await core.Log.ReadNextTimeAsync(tableId, batch, core.Time.GetUtcNow(), cancellationToken);
-        LogObject item = LogObject.Encode(entry.Key, [batch], written, state.SchemaId);
-        string? etag =
-            await core.Parts.PutPatientlyAsync(entry.Key, item.Content, PutCondition.Absent, cancellationToken);
+        LogObject item = LogObject.Encode(entry.Key, [batch], written, state);
+        string? etag = await PutAsync();
+        if (etag is null && state.Horizon > 0)
+        {
+            // The object in the way may be left from an earlier producer with this name. A flush may just have removed it.
+            await core.Log.Leftovers.RemoveAsync(state, [entry], cancellationToken);
+            etag = await IsWrittenAsync(core, tableId, producer, cancellationToken) ? null : await PutAsync();
+        }
+
         await LogFence.PassAsync(core.Roots, state, cancellationToken);
         return (state, etag is null);
+
+        Task<string?> PutAsync() => core.Parts.PutPatientlyAsync(entry.Key, item.Content, PutCondition.Absent, cancellationToken);
     }
 
     /// <summary>Returns whether the table already has the batch.</summary>
     public static async Task<bool> IsWrittenAsync(
         TableCore core, string tableId, ProducerBatch producer, CancellationToken cancellationToken)
     {
-        (LogEntry entry, _, _) = await LocateAsync(core, EntryOf(tableId, producer), cancellationToken);
-        return await core.Store.CopyToAsync(entry.Key, 0, 1, Stream.Null, cancellationToken) || entry.Number
+        (LogEntry entry, _, TableOutline? table) = await LocateAsync(core, EntryOf(tableId, producer), cancellationToken);
+        bool isInLog = table is not null
+            && await core.Store.ReadAsync(entry.Key, cancellationToken) is { } stored
+            && !LogLeftovers.IsLeftover(table, LogObject.Decode(entry.Key, stored.Content));
+        return isInLog || entry.Number
             <= (await core.Roots.ReadOutlineAsync(tableId, cancellationToken))?.Folded.GetValueOrDefault(entry.Lane);
     }
 

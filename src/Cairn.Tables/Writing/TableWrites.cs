@@ -154,6 +154,7 @@ public sealed class TableWrites
 
         // Without a root the table was purged, or the catalog is lost.
         if (seen is null
+            && await _core.Roots.ReadOutlineAsync(table.Id, cancellationToken) is null
             && (await _core.Store.ListAsync(StoreKeys.FolderOf(table.Id), "", cancellationToken)).Objects.Count > 0)
         {
             throw new TableException(

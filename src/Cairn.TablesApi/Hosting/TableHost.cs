@@ -58,16 +58,13 @@ public sealed class TableHost : IAsyncDisposable
         _client = _model.Store is null ? null : S3TableStore.Connect(_model.Store);
         _inventories = _client is null ? parts.Store!.Inventories : null;
         TableMetrics metrics = new();
-        Store = new WatchedStore(
-            _client is null
-                ? new NodeTableStore(parts.Store!, _model.Bucket)
-                {
-                    DefaultEncryption = parts.DefaultEncryption,
-                    ApplyBucketSettings = parts.ApplyBucketSettings
-                        ?? throw new ArgumentException("A store needs ApplyBucketSettings.", nameof(parts)),
-                }
-                : new S3TableStore(_client, _model.Bucket),
-            metrics);
+        NodeTableStore? own = _client is not null ? null : new NodeTableStore(parts.Store!, _model.Bucket)
+        {
+            DefaultEncryption = parts.DefaultEncryption,
+            ApplyBucketSettings = parts.ApplyBucketSettings
+                ?? throw new ArgumentException("A store needs ApplyBucketSettings.", nameof(parts)),
+        };
+        Store = new WatchedStore((ITableStore?)own ?? new S3TableStore(_client!, _model.Bucket), metrics);
         _gate = new Gate(_model, parts.RootPassword!, Store, parts.Time)
         {
             Remote = _client is null || _model.IsOpen ? null : new RemoteOrigins(_client, _model.Bucket, parts.Time),
@@ -80,6 +77,9 @@ public sealed class TableHost : IAsyncDisposable
             Memory = parts.Memory,
             Jobs = parts.Store?.Jobs.All ?? new JobList(TimeProvider.System, logger),
             AskNodesAsync = _client is null && parts.AskNodesAsync is { } ask ? token => ask(_model.Tables.NodeId, token) : null,
+            IdentifyBucketAsync = own is null
+                ? new RemoteBucketId(_client!, _model.Store!.Endpoint, _model.Bucket, parts.Time).ReadAsync
+                : own.IdentifyAsync,
             GetCacheSecret = () => _gate.Keys.Secret.Derive("result cache"),
             WriterBytes = _engine.WriterBytes,
             AllowWiderTablesAsync = (subject, token) => parts.Store?.Documents.AllowWiderSettingsAsync(subject, token) ?? default,
@@ -133,6 +133,8 @@ public sealed class TableHost : IAsyncDisposable
     internal TablePorts Ports { get; }
 
     internal ITableStore Store { get; }
+
+    internal TableService Service => _calls.Service;
 
     /// <summary>Opens the ports, and does not wait for a store over S3.</summary>
     /// <exception cref="IOException">A port is taken, and the process serves nothing but tables.</exception>

@@ -25,14 +25,19 @@ internal sealed class InventoryFeed(InventorySource source, InventoryFiles files
 
     private static readonly TimeSpan IdleDelay = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>An idle feed looks this often whether a restore of the tables bucket has replaced its root.</summary>
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(10);
+
     // The outcome of the last step, if it succeeded. Its cursor is ahead of the root by segments about other buckets.
     private (InventoryModel Model, ChangeCursor Cursor, bool HasMore)? _last;
+    private long _checkedAt;
 
     /// <returns>The delay before the next step.</returns>
     public async Task<TimeSpan> TakeStepAsync(InventoryModel cached, CancellationToken stopping)
     {
         var last = _last;
-        if (last is { Cursor.IsIdle: true, HasMore: false } && last.Value.Model == cached && !writer.HasResult)
+        if (last is { Cursor.IsIdle: true, HasMore: false } && last.Value.Model == cached && !writer.HasResult
+            && !await IsRootReplacedAsync(stopping))
         {
             return IdleDelay;
         }
@@ -45,17 +50,24 @@ internal sealed class InventoryFeed(InventorySource source, InventoryFiles files
             return IdleDelay;
         }
 
-        InventoryBatch batch = await writer.BeginAsync(root, model, isStarted, stopping);
-        long skipped = last?.Model == model ? last.Value.Cursor.Position : 0;
+        InventoryBatch batch = await writer.BeginAsync(root, model, confirmed, isStarted, stopping);
+        long skipped = last?.Model == model && root.IsSameAs(writer.LastRoot) ? last.Value.Cursor.Position : 0;
         ChangeCursor cursor = source.OpenCursor(Math.Max(Math.Max(batch.Position, confirmed), skipped));
         bool hasMore = batch.IsBlocked || await FillAsync(batch, cursor, stopping);
         batch.Position = cursor.Position;
+        bool confirms = cursor.Position - confirmed >= InventoryCatalog.UnconfirmedSegments;
+        if (confirms)
+        {
+            // The position is committed first, so a root that is behind the confirmed position has been restored.
+            batch.Next = batch.Next with { Position = cursor.Position };
+        }
+
         if (!await writer.TryCommitAsync(batch, model.ExpiryDays, stopping)) // (4)
         {
             return BatchDelay;
         }
 
-        if (cursor.Position - confirmed >= InventoryCatalog.UnconfirmedSegments)
+        if (confirms)
         {
             await cursor.ConfirmAsync(stopping); // (5)
         }
@@ -63,6 +75,17 @@ internal sealed class InventoryFeed(InventorySource source, InventoryFiles files
         _last = (model, cursor, hasMore);
         TimeSpan rest = BatchDelay - Stopwatch.GetElapsedTime(began);
         return rest < TimeSpan.Zero || (hasMore && !batch.IsBlocked) ? TimeSpan.Zero : rest;
+    }
+
+    private async Task<bool> IsRootReplacedAsync(CancellationToken stopping)
+    {
+        if (Stopwatch.GetElapsedTime(_checkedAt) < CheckInterval)
+        {
+            return false;
+        }
+
+        _checkedAt = Stopwatch.GetTimestamp();
+        return !(await files.ReadRootAsync(source.Id, stopping)).IsSameAs(writer.LastRoot);
     }
 
     /// <returns>Whether more rows are waiting.</returns>

@@ -44,8 +44,14 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
 
         byte[] content = new byte[reader.Description.Size];
         await CopyAsync(key, reader, new(0, content.Length), new MemoryStream(content), cancellationToken);
-        return new StoredObject(content, reader.Description.ETag);
+
+        // Tables store no headers, and a tool that copies an object stores at least its content type.
+        return new StoredObject(content, reader.Description.ETag) { IsCopied = reader.Description.Metadata.Count > 0 };
     }
+
+    /// <summary>Returns the ID of the bucket, which a restore of the whole store keeps. It is empty without a bucket.</summary>
+    public async Task<string[]> IdentifyAsync(CancellationToken cancellationToken) =>
+        [(await FindBucketAsync(cancellationToken))?.Id.ToString() ?? ""];
 
     public async Task<bool> CopyToAsync(string key, long offset, long length, Stream destination, CancellationToken cancellationToken)
     {

@@ -202,6 +202,21 @@ public sealed class InventoryTests(InventoryNode node) : IClassFixture<Inventory
         Assert.Equal("abbbbbc", string.Concat(keys));
     }
 
+    [Fact]
+    public async Task An_inventory_catches_up_after_its_root_was_restored()
+    {
+        string bucket = await Server.NewBucketAsync();
+        string count = $"SELECT count(*) FROM bucket_inventory('{bucket}')";
+        await node.EnableAsync(bucket);
+        string key = $"_cairn/inventories/{(await FindModelAsync(bucket)).Id}/root";
+        byte[] saved = (await node.Tables.Host.Store.ReadAsync(key, default))!.Content;
+        await Server.Raw.PutAsync($"/{bucket}/later", "");
+        await InventoryNode.WaitAsync(async () => await node.QueryAsync(count) == "1");
+        await node.Tables.Host.Store.PutAsync(key, saved, default, default);
+        await InventoryNode.WaitAsync(async () => await node.SendAsync(new { sql = count }) is (200, _)
+            && await node.QueryAsync(count) == "1");
+    }
+
     private async Task<InventoryModel> FindModelAsync(string bucket) =>
         (await Server.Store.Inventories.FindModelAsync((await Server.Store.GetBucketAsync(bucket, default)).Demand().Id, default)).Value!;
 

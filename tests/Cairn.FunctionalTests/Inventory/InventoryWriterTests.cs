@@ -129,6 +129,26 @@ public sealed class InventoryWriterTests(SqlTables tables) : IClassFixture<SqlTa
         Assert.Equal(["new"], await ReadAsync("SELECT key FROM bucket_journal('b')"));
     }
 
+    [Theory]
+    [InlineData(0, false, "CREATE")]
+    [InlineData(1, false, "CREATE GAP")]
+    [InlineData(0, true, "GAP")]
+    public async Task A_restored_root_that_cannot_catch_up_is_rebuilt(long confirmed, bool lacksFiles, string records)
+    {
+        await CommitAsync(Service.CreateInventoryWriter(_model.Id), (Change("k", 1), Observe(Change("k", 1), 1)));
+        foreach (string key in (await ListFilesAsync()).Where(key => lacksFiles && !key.EndsWith("/root", StringComparison.Ordinal)))
+        {
+            await tables.Bucket.DeleteAsync(key, default);
+        }
+
+        InventoryWriter writer = Service.CreateInventoryWriter(_model.Id);
+        InventoryRoot root = await Service.Inventories.ReadRootAsync(_model.Id, default);
+        InventoryBatch batch = await writer.BeginAsync(root, _model, confirmed, isStarted: true, default);
+        Assert.Equal(records != "CREATE", batch.Next.Backfill is not null);
+        Assert.True(await writer.TryCommitAsync(batch, expiryDays: null, default));
+        Assert.Equal(records.Split(' '), await ReadAsync("SELECT record_type FROM bucket_journal('b') ORDER BY record_type"));
+    }
+
     [Fact]
     public async Task An_incomplete_inventory_is_refused()
     {
@@ -166,7 +186,7 @@ public sealed class InventoryWriterTests(SqlTables tables) : IClassFixture<SqlTa
     }
 
     private async Task<InventoryBatch> BeginAsync(InventoryWriter writer) =>
-        await writer.BeginAsync(await Service.Inventories.ReadRootAsync(_model.Id, default), _model, isStarted: false, default);
+        await writer.BeginAsync(await Service.Inventories.ReadRootAsync(_model.Id, default), _model, 0, isStarted: false, default);
 
     private async Task CommitAsync(InventoryWriter writer, params (ObjectChange Change, ObservedVersion? Present)[] changes)
     {

@@ -13,6 +13,22 @@ namespace Cairn.FunctionalTests.Sql;
 public sealed class FileCacheTests(SqlTables tables) : IClassFixture<SqlTables>
 {
     [Fact]
+    public async Task A_file_that_an_engine_replaces_under_its_name_gives_the_new_rows()
+    {
+        string location = $"{(await tables.Other.CreateAsync("nightly"))["metadata"]!["location"]}";
+
+        // The first two files have the same size.
+        foreach (string number in (string[])["1", "2", "300"])
+        {
+            byte[] content = ProjectionTests.Write($"SELECT {number}::BIGINT n, '{number}' other", ", FIELD_IDS {n: 1, other: 2}");
+            DataFile file = new($"{location}/data/latest.parquet", Rows: 1, content.Length) { Partition = new(0, []) };
+            await tables.Bucket.PutAsync(file.Key, content, PutCondition.None, default);
+            await tables.Other.OverwriteAsync("nightly", file);
+            Assert.Equal(number, await tables.ReadAsync("SELECT n FROM nightly"));
+        }
+    }
+
+    [Fact]
     public async Task Beyond_sixteen_files_with_a_span_the_others_are_fetched_in_full()
     {
         // Three row groups, of which only the last and smallest meets the condition.

@@ -1,3 +1,4 @@
+using Amazon.S3;
 using Amazon.S3.Model;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
@@ -44,6 +45,37 @@ public sealed class TableStoreTests(S3Server server)
         await store.DeleteAsync("a/1", default);
         await store.DeleteAsync("a/1", default);
         Assert.Single((await store.ListAsync("a/", "", default)).Objects);
+    }
+
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    public async Task A_copy_is_told_from_the_original_that_a_separate_process_shares(bool isOverS3, bool hasMark)
+    {
+        (string, string)[] overS3 = [.. TestTables.OverS3(server.Address), .. TestTables.Keys];
+        await using TestTables first = await TestTables.StartAsync(server);
+        await first.CallAsync("POST /v1/data", "{'table': 't', 'payload': {}}");
+        string bucket = await server.NewBucketAsync();
+        foreach (ListedObject item in await first.Host.Store.ListAllAsync("", default))
+        {
+            if (hasMark || item.Key != StoreKeys.Home)
+            {
+                await server.Client.CopyObjectAsync(new()
+                {
+                    SourceBucket = first.Bucket, SourceKey = item.Key, DestinationBucket = bucket, DestinationKey = item.Key,
+                    MetadataDirective = S3MetadataDirective.REPLACE, ContentType = "binary/octet-stream",
+                });
+            }
+        }
+
+        await using TestTables separate = await TestTables.StartAsync(server, overS3, first.Bucket);
+        await using TestTables target = await TestTables.StartAsync(server, isOverS3 ? overS3 : null, bucket);
+        Assert.False(await separate.Host.Service.IsCopyAsync(default));
+        Assert.True(await target.Host.Service.IsCopyAsync(default));
+        await target.CallAsync("POST /v1/data", "{'table': 't', 'payload': {}}");
+        await using TestTables restarted = await TestTables.StartAsync(server, isOverS3 ? null : overS3, bucket);
+        Assert.False(await restarted.Host.Service.IsCopyAsync(default));
     }
 
     [Fact]

@@ -27,6 +27,11 @@ internal static class DraftMerge
             throw Lose("it was dropped or renamed");
         }
 
+        if (newest.HasUndone(planned))
+        {
+            throw Lose("its bucket was restored to an earlier state");
+        }
+
         MetadataEdit edit = core.Roots.Edit(newest);
         if (draft.Dropped is not null)
         {

@@ -33,6 +33,10 @@ internal sealed class DraftNames(TableEnvironment parts, TableRoots roots, Table
         return committed;
     }
 
+    public override Task<T?> ReadIfNamedAsync<T>(TableName name, string id, Task<T?> reading, CancellationToken cancellationToken)
+        where T : class =>
+        drafts.Find(id) is null ? base.ReadIfNamedAsync(name, id, reading, cancellationToken) : reading;
+
     public override async Task<List<TableName>> ListByPrefixAsync(string prefix, CancellationToken cancellationToken)
     {
         List<TableName> committed = await shared.ListByPrefixAsync(prefix, cancellationToken);

@@ -40,7 +40,8 @@ internal static class RowConflicts
         HashSet<string> own = [.. files.Select(file => file.Path)];
         HashSet<string> touched =
             [.. files.Select(file => file.ReferencedPath).OfType<string>().Where(before.ContainsKey)];
-        ScanFile[] remaining = [.. merged.Where(scan => touched.Contains(scan.File.Path))];
+        ScanFile[] remaining = [.. merged.Where(scan =>
+            touched.Contains(scan.File.Path) && scan.File.Identity == before[scan.File.Path].File.Identity)];
         if (remaining.Length != touched.Count)
         {
             return "the rows were compacted or removed";

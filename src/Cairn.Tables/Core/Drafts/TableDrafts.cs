@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core.Turns;
 using Cairn.Tables.Iceberg;
+using Cairn.Tables.Log;
 
 namespace Cairn.Tables.Core.Drafts;
 
@@ -15,6 +17,8 @@ namespace Cairn.Tables.Core.Drafts;
 /// </remarks>
 internal sealed class TableDrafts(TableCore shared, Func<TableName, CancellationToken, Task<TableState>> flushAsync)
 {
+    // The logs of the states that were pinned without a flush. An entry lives as long as its state.
+    private readonly ConditionalWeakTable<TableState, IReadOnlyList<LogEntry>> _pinnedLogs = [];
     private ImmutableList<TableState> _tables = [];
 
     /// <summary>
@@ -48,10 +52,14 @@ internal sealed class TableDrafts(TableCore shared, Func<TableName, Cancellation
     public TableState? Find(TableName name) => _tables.Find(table => table.IsCalled(name));
 
     /// <summary>
-    /// Returns the state of a table that the changes of others cannot reach, and which therefore has no log.
+    /// Returns the state of a table that the changes of others cannot reach.
     /// </summary>
     public TableState? FindIsolated(string id) =>
         Find(id) is { } table && (PinsTables || table.Draft?.Base is null) ? table : null;
+
+    /// <summary>Returns the unflushed objects of an isolated state. It has none unless its table rests.</summary>
+    public IReadOnlyList<LogEntry> GetPinnedLog(TableState isolated) =>
+        _pinnedLogs.TryGetValue(isolated.Draft?.Base ?? isolated, out IReadOnlyList<LogEntry>? log) ? log : [];
 
     /// <summary>
     /// Returns the session's own state, which includes what others have committed unless it is isolated.
@@ -146,6 +154,13 @@ internal sealed class TableDrafts(TableCore shared, Func<TableName, Cancellation
         TableState table = await names.ReadAsync(name, cancellationToken);
         if (FindIsolated(table.Id) is { } isolated)
         {
+            if (GetPinnedLog(isolated).Count > 0)
+            {
+                // This ends the rest, so the next attempt is pinned with all rows in files.
+                await flushAsync(isolated.Draft?.Base?.Name ?? name, cancellationToken);
+                throw DraftMerge.Conflict(name, "it was flushed for the first write to this copy of the bucket");
+            }
+
             return isolated;
         }
 
@@ -164,10 +179,22 @@ internal sealed class TableDrafts(TableCore shared, Func<TableName, Cancellation
     /// </summary>
     public async Task PinAsync(TableNames names, TableName name, CancellationToken cancellationToken)
     {
-        if (PinsTables && await names.FindOutlineAsync(name, cancellationToken) is not null)
+        if (!PinsTables || await names.FindOutlineAsync(name, cancellationToken) is not { } table
+            || FindIsolated(table.Id) is not null)
+        {
+            return;
+        }
+
+        if (!await shared.Home.IsCopyAsync(cancellationToken))
         {
             await FlushAsync(names, name, cancellationToken);
+            return;
         }
+
+        // A reader must not change a copy. The shared state is copied, because other transactions pin it with other logs.
+        TableView view = await shared.Log.ReadAsync(name, cancellationToken);
+        TableState state = view.State;
+        _pinnedLogs.Add(Put(new TableState(state.Id, state.Root, state.ETag, state.Metadata)), view.Unfolded);
     }
 
     /// <summary>

@@ -28,6 +28,21 @@ internal sealed class MemoryBucket(TimeProvider time, int pageSize = 1000) : ITa
     /// <summary>Removes the names and roots of all tables.</summary>
     public Task LoseCatalogAsync() => this.DeleteAllAsync([.. Keys(StoreKeys.Names), .. Keys(StoreKeys.Roots)], CancellationToken.None);
 
+    /// <summary>Copies the objects that the target lacks or has with other content, as a mirror or a restore does.</summary>
+    public async Task MirrorAsync(MemoryBucket target, bool removes)
+    {
+        string[] keys = Keys("");
+        await target.DeleteAllAsync(removes ? target.Keys("").Except(keys) : [], CancellationToken.None);
+        foreach (string key in keys)
+        {
+            if (await ReadAsync(key, CancellationToken.None) is { } stored
+                && stored.ETag != (await target.ReadAsync(key, CancellationToken.None))?.ETag)
+            {
+                await target.PutAsync(key, stored.Content, PutCondition.None, CancellationToken.None);
+            }
+        }
+    }
+
     public Task<StoredObject?> ReadAsync(string key, CancellationToken cancellationToken)
     {
         lock (_gate)

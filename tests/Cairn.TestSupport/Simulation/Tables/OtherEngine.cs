@@ -39,13 +39,10 @@ internal sealed record OtherEngine(TableEnvironment Parts, Func<CatalogRequest, 
         CallAsync(status, "POST", "namespaces/default/register", $"{{'name':'{table}','metadata-location':'{file}'}}");
 
     /// <summary>Commits a snapshot that adds the files to the main branch.</summary>
-    public async Task CommitAsync(string table, params DataFile[] files)
-    {
-        TableMetadata before = new(Encoding.UTF8.GetBytes((await LoadAsync(table)).ToJsonString()));
-        JsonNode snapshot = (await AddSnapshotAsync(before, files)).GetList("snapshots")[^1]!;
-        await UpdateAsync(table, $"{{'action':'add-snapshot','snapshot':{snapshot}}},"
-            + $"{{'action':'set-snapshot-ref','ref-name':'main','type':'branch','snapshot-id':{snapshot["snapshot-id"]}}}");
-    }
+    public Task CommitAsync(string table, params DataFile[] files) => CommitAsync(table, files, keepsFiles: true);
+
+    /// <summary>Commits a snapshot that has only these files.</summary>
+    public Task OverwriteAsync(string table, params DataFile[] files) => CommitAsync(table, files, keepsFiles: false);
 
     /// <summary>Writes a table as another catalog would, and returns the address of its metadata file.</summary>
     public async Task<string> WriteExternalAsync(string location, string? dataPath = null, Action<JsonNode>? change = null)
@@ -68,10 +65,19 @@ internal sealed record OtherEngine(TableEnvironment Parts, Func<CatalogRequest, 
         return new DataFile(path, 1, row.Length) { Partition = new(0, []) };
     }
 
-    private async Task<MetadataEdit> AddSnapshotAsync(TableMetadata table, DataFile[] files)
+    private async Task CommitAsync(string table, DataFile[] files, bool keepsFiles)
+    {
+        TableMetadata before = new(Encoding.UTF8.GetBytes((await LoadAsync(table)).ToJsonString()));
+        JsonNode snapshot = (await AddSnapshotAsync(before, files, keepsFiles)).GetList("snapshots")[^1]!;
+        await UpdateAsync(table, $"{{'action':'add-snapshot','snapshot':{snapshot}}},"
+            + $"{{'action':'set-snapshot-ref','ref-name':'main','type':'branch','snapshot-id':{snapshot["snapshot-id"]}}}");
+    }
+
+    private async Task<MetadataEdit> AddSnapshotAsync(TableMetadata table, DataFile[] files, bool keepsFiles = true)
     {
         MetadataEdit edit = new(table, Parts.Time);
-        SnapshotFiles before = await new SnapshotReader(Parts.Store, Parts.Memory).ReadAsync(table, table.Current, default);
+        SnapshotFiles before =
+            await new SnapshotReader(Parts.Store, Parts.Memory).ReadAsync(table, keepsFiles ? table.Current : null, default);
         await new SnapshotWriter(Parts).AddAsync(edit, table, before, FileChange.Of(files), default);
         return edit;
     }

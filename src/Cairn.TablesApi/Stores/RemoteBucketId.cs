@@ -1,0 +1,49 @@
+using System.Security.Cryptography;
+using System.Text;
+using Cairn.Client.S3;
+using Cairn.Http.Tables;
+using Cairn.Tables;
+
+namespace Cairn.TablesApi.Stores;
+
+/// <summary>Identifies a tables bucket that is reached over S3, so that a copy of it can be told from the original.</summary>
+/// <remarks>
+/// Purpose: Cairn reports the ID of the bucket, which the nodes of the store use too. Other servers have only an address.
+/// Concurrency: one caller.
+/// </remarks>
+internal sealed class RemoteBucketId(S3Client client, Uri endpoint, string bucket, TimeProvider time)
+{
+    private readonly string _address =
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{endpoint.Host}:{endpoint.Port}/{bucket}")));
+
+    // During a rolling update, only some nodes of the store report it.
+    private string? _reported;
+
+    /// <inheritdoc cref="Tables.Storage.TableEnvironment.IdentifyBucketAsync"/>
+    public async Task<string[]> ReadAsync(CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(WatchedStore.TimeoutSeconds), time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        S3Request request = new S3Request(HttpMethod.Head, bucket).WithHeaders([new(OriginHeaders.BucketId, "present")]);
+        try
+        {
+            using HttpResponseMessage response = await client.SendRequestAsync(request, either.Token);
+            if (response.Headers.TryGetValues(OriginHeaders.BucketId, out IEnumerable<string>? values))
+            {
+                _reported = values.First();
+            }
+        }
+        catch (S3Exception refusal) when (!refusal.IsTransient)
+        {
+            // The bucket does not exist yet, or the key may list only some prefixes.
+        }
+        catch (Exception failure) when (failure is S3Exception or HttpRequestException or IOException
+            or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw new TableException(TableError.Unavailable, $"The store cannot be used: {failure.Message}", failure);
+        }
+
+        return _reported is null ? [_address] : [_reported, _address];
+    }
+}
