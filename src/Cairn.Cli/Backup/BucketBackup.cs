@@ -3,6 +3,7 @@ using Cairn.Backup.Format;
 using Cairn.Backup.Runs;
 using Cairn.Cli.Backup.Buckets;
 using Cairn.Client.Admin;
+using Cairn.Client.Copying;
 using Cairn.Client.S3;
 using Cairn.Primitives.Codecs;
 
@@ -11,7 +12,7 @@ namespace Cairn.Cli.Backup;
 /// <summary>One run of a backup for one bucket. See docs/design/backup.md.</summary>
 /// <remarks>
 /// Steps: (1) save the keys that the change log names; or, if the log cannot tell everything, (2) take a new follower and then
-/// (3) compare a listing; (4) commit; (5) confirm the position.
+/// (3) compare a listing; (4) commit; (5) confirm the position. A tables bucket is always listed, because the log lags.
 /// Failure: the position moves only with a commit, and the store hears of it afterwards. So a killed run is simply done again.
 /// </remarks>
 /// <param name="bucket">What is saved.</param>
@@ -19,10 +20,14 @@ namespace Cairn.Cli.Backup;
 /// <param name="owner">Tells this backup's followers from those of other backups.</param>
 /// <param name="start">When the run began.</param>
 /// <param name="progress">Hears of the work.</param>
-internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string owner, DateTimeOffset start, BackupProgress progress)
+internal sealed partial class BucketBackup(
+    IBucket bucket, BucketArchive archive, string owner, DateTimeOffset start, BackupProgress progress)
 {
     /// <summary>With this many unread keys a run stops naming them, and the next one lists.</summary>
     private const int MostUnread = 1000;
+
+    /// <summary>An ordinary key that changes faster than it can be read should not delay the run.</summary>
+    private const int MostKeyAttempts = 4;
 
     private readonly HashSet<string> _unread = [];
     private BackupRun _run = BackupRun.None;
@@ -48,7 +53,10 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
 
         Dictionary<string, string> settings = await bucket.ReadSettingsAsync(cancellationToken);
         _run = await new BackupRepair(archive, progress, ReadAgainAsync).RunAsync(_run, copied: [], cancellationToken);
-        if (!mustList && _run.Follower is { } follower && _run.Unread.Length < MostUnread)
+        string? follower = !mustList && _run.Unread.Length < MostUnread ? _run.Follower : null;
+        _holdsTables = await HoldsTablesAsync(cancellationToken);
+        _datesByRun = _holdsTables && !RestoredSettings.HasVersioning(settings);
+        if (follower is not null && !_holdsTables)
         {
             if (await TryFollowLogAsync(follower, settings, cancellationToken)) // (1)
             {
@@ -62,12 +70,10 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
         string? before = _run.Follower;
         string next = $"backup-{owner}-{_run.ListingCount + 1}/{bucket.Name}";
         long? position = await bucket.TryFollowAsync(next, cancellationToken); // (2)
-        IAsyncEnumerable<KeyPair> pairs = KeyPair.JoinAsync(
-            new Catalogue(archive, _run.Layers).ReadAsync("", cancellationToken),
-            bucket.ListAsync("", isFewWanted: false, cancellationToken),
-            cancellationToken);
         _unread.Clear();
-        RunDraft draft = await SaveAsync(pairs, changes: null, retried: [], cancellationToken); // (3)
+        RunDraft draft = _holdsTables // (3)
+            ? await SaveTablesAsync(follower, cancellationToken)
+            : await SaveAsync(NewDraft(), PairAsync(KeyRange.All, cancellationToken), changes: null, _ => true, cancellationToken);
         BackupRun listed = Finish(settings, "listing") with
         {
             BucketCreated = created,
@@ -79,6 +85,13 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
         await (before is null ? Task.CompletedTask : bucket.EndFollowingAsync(before, cancellationToken));
         return _run;
     }
+
+    private RunDraft NewDraft() => new(archive, _run.Number + 1);
+
+    private IAsyncEnumerable<KeyPair> PairAsync(KeyRange range, CancellationToken cancellationToken) => KeyPair.JoinAsync(
+        range.Cut(new Catalogue(archive, _run.Layers).ReadFromAsync(range.First, cancellationToken), history => history.Key),
+        range.Cut(bucket.ListAsync(range.Prefix, isFewWanted: false, cancellationToken), version => version.Key),
+        cancellationToken);
 
     private async Task<bool> ReadAgainAsync(
         string key, SavedVersion version, Func<ReadOnlyMemory<byte>, Task> takeBlock, CancellationToken cancellationToken)
@@ -120,7 +133,7 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
                 .ToAsyncEnumerable()
                 .Select(async (string key, CancellationToken token) =>
                     new KeyPair(key, (await catalogue.FindAsync(key, token))?.Versions ?? [], []));
-            RunDraft draft = await SaveAsync(pairs, byKey, retried, cancellationToken);
+            RunDraft draft = await SaveAsync(NewDraft(), pairs, byKey, retried.Contains, cancellationToken);
             BackupRun run = isEnd ? Finish(settings, "change log") : Checkpoint() with { Unread = [.. _unread] };
             _run = await draft.CommitAsync(run with { Position = position }, cancellationToken); // (4)
             await bucket.ConfirmAsync(follower, position, cancellationToken); // (5)
@@ -130,30 +143,35 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
     }
 
     /// <summary>Saves keys. Those that come with changes are not listed yet.</summary>
+    /// <returns>The draft that has the last keys. It is a new one if a checkpoint was committed.</returns>
     private async Task<RunDraft> SaveAsync(
+        RunDraft draft,
         IAsyncEnumerable<KeyPair> pairs,
         ILookup<string, ChangeReport>? changes,
-        HashSet<string> retried,
+        Func<string, bool> mayBeAmended,
         CancellationToken cancellationToken)
     {
-        RunDraft draft = new(archive, _run.Number + 1);
         long committedBytes = progress.Bytes;
         await foreach (KeyPair[] batch in pairs.Chunk(BatchKeys).WithCancellation(cancellationToken))
         {
             if (progress.Bytes - committedBytes >= CheckpointBytes)
             {
                 _run = await draft.CommitAsync(Checkpoint(), cancellationToken);
-                (draft, committedBytes) = (new(archive, _run.Number + 1), progress.Bytes);
+                (draft, committedBytes) = (NewDraft(), progress.Bytes);
             }
 
-            KeyCapture capture = new(bucket, draft.Packs, start, progress);
+            KeyCapture capture = new(bucket, draft.Packs, start, progress)
+            {
+                MostAttempts = _holdsTables ? MostTableKeyAttempts : MostKeyAttempts,
+                DatesByRun = _datesByRun,
+            };
             var results = new (SavedVersion[] Versions, bool IsWhole)[batch.Length];
             await Parallel.ForAsync(0, batch.Length, BackupWorkers.InParallel(cancellationToken), async (index, token) =>
             {
                 KeyPair pair = batch[index];
                 pair = changes is null ? pair : pair with { Listed = await KeyCapture.ListAsync(bucket, pair.Key, token) };
-                results[index] = await capture.UpdateAsync(
-                    pair, [.. changes?[pair.Key] ?? []], mayAnyBeAmended: changes is null || retried.Contains(pair.Key), token);
+                pair = _datesByRun ? pair with { Saved = [.. pair.Saved.Select(AdoptUnfinished)] } : pair;
+                results[index] = await capture.UpdateAsync(pair, [.. changes?[pair.Key] ?? []], mayBeAmended(pair.Key), token);
                 progress.AddKey();
             });
             foreach ((KeyPair pair, (SavedVersion[] versions, bool isWhole)) in batch.Zip(results))

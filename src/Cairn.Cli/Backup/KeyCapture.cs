@@ -14,10 +14,13 @@ namespace Cairn.Cli.Backup;
 /// </remarks>
 internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffset start, BackupProgress progress)
 {
-    /// <summary>A key that is replaced this often between listing and reading waits for the next run.</summary>
-    private const int MostAttempts = 4;
-
     private const string Replaced = "The object was replaced each time before it could be read. The next run will try again.";
+
+    /// <summary>A key that is replaced this often between listing and reading waits for the next run.</summary>
+    public required int MostAttempts { get; init; }
+
+    /// <summary>Whether a new version begins with the run, whatever its date.</summary>
+    public bool DatesByRun { get; init; }
 
     public static async Task<S3ListedVersion[]> ListAsync(IBucket bucket, string key, CancellationToken cancellationToken) =>
         KeyPair.OldestFirst(await bucket.ListAsync(key, isFewWanted: true, cancellationToken)
@@ -103,6 +106,11 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
     /// </remarks>
     private DateTimeOffset FindArrival(KeyPair pair, S3ListedVersion listed, ILookup<(string Kind, string Id), DateTimeOffset> times)
     {
+        if (DatesByRun)
+        {
+            return start;
+        }
+
         DateTimeOffset? passed = pair.Saved
             .Where(saved => saved.Id == listed.Id && saved.From <= start && (IsSameDate(saved.Modified, listed.ModifiedAt)
                 ? saved.Until is not null && saved.ETag == listed.ETag

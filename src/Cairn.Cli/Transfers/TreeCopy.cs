@@ -24,6 +24,8 @@ internal sealed class TreeCopy(ITree source, ITree target, TransferOptions optio
 
     public async Task CopyAsync(TreeEntry entry, string targetName, CancellationToken cancellationToken)
     {
+        (source as BucketTree)?.WarnOfTables(entry.Name);
+
         // The marker of the source's own prefix has no name in the target.
         bool needsCopy = targetName.Length > 0 || !entry.IsFolderMarker;
         if (needsCopy && !await TryWriteAsync(target, targetName, options, Write, cancellationToken))

@@ -144,6 +144,7 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
     /// <summary>Records a listed pair, and returns whether a worker has to look at it.</summary>
     private bool Admit(TreeEntry? original, TreeEntry? copy)
     {
+        (source as BucketTree)?.WarnOfTables(original?.Name ?? "");
         _hasSourceEntries |= original is not null;
         _hasMissingEntries |= copy is null;
         _sourceCount += original is { IsFolderMarker: false } ? 1 : 0;

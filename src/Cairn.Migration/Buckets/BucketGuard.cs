@@ -20,7 +20,7 @@ internal sealed class BucketGuard(
     public BucketSurvey Survey { get; } = new(target, history.Record);
 
     /// <summary>The target's versions, as the comparison leaves them.</summary>
-    public ListingDigest Result { get; } = new();
+    public ListingDigest Result { get; set; } = new();
 
     public bool HasHistory => history.IsAvailable;
 

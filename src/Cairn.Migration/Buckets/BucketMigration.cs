@@ -1,9 +1,11 @@
 using System.Net;
+using Cairn.Client.Copying;
 using Cairn.Client.S3;
 using Cairn.Migration.Runs;
 using Cairn.Migration.Settings;
 using Cairn.Migration.Sources;
 using Cairn.Migration.Versions;
+using Cairn.Tables.Backups;
 
 namespace Cairn.Migration.Buckets;
 
@@ -26,6 +28,7 @@ internal sealed class BucketMigration(
     private bool _isSkipped;
     private bool _hasDifferences;
     private bool _areObjectsEqual;
+    private bool _holdsTables;
 
     public TargetBucket Target => target;
 
@@ -47,7 +50,7 @@ internal sealed class BucketMigration(
         await TryAsync(async () =>
         {
             _exists = await target.Client.HasBucketAsync(target.Name, cancellationToken);
-            await foreach (KeyPair pair in ListAsync(cancellationToken))
+            await foreach (KeyPair pair in ListAsync(KeyRange.All, cancellationToken))
             {
                 KeyPlan key = await PlanKeyAsync(pair, cancellationToken);
                 long bytes = key.Versions.Sum(version => version.Source.Size);
@@ -139,7 +142,18 @@ internal sealed class BucketMigration(
                 "Stop all writes to the source and migrate again."));
         }
 
+        // A comparison that finds no difference has seen each root unchanged since its copy, so the tables are consistent.
         _areObjectsEqual = run.Report.ObjectProblems == before.ObjectProblems;
+        if (_holdsTables && !_areObjectsEqual && !run.IsPreview && !run.Options.IsConversion)
+        {
+            await new TablesPass(source, this, run).RunAsync(cancellationToken);
+            guard.Result = new ListingDigest();
+            await foreach (SourceKey key in target.Listing.ListKeysAsync("", cancellationToken))
+            {
+                guard.Result.Add(key);
+            }
+        }
+
         if (!run.IsPreview)
         {
             await guard.RecordObjectsAsync(_areObjectsEqual, cancellationToken);
@@ -154,6 +168,12 @@ internal sealed class BucketMigration(
             await guard.RecordSettingsAsync(cancellationToken);
         }
     });
+
+    public Task ForEachKeyAsync(KeyRange range, Func<KeyPair, CancellationToken, ValueTask> work, CancellationToken cancellationToken) =>
+        Parallel.ForEachAsync(
+            ListAsync(range, cancellationToken),
+            new ParallelOptions { MaxDegreeOfParallelism = run.Options.Concurrency, CancellationToken = cancellationToken },
+            work);
 
     public async Task<KeyPair> RefreshAsync(KeyPair pair, CancellationToken cancellationToken) => new(
         await source.RefreshAsync(target.Name, pair.Source, cancellationToken),
@@ -177,19 +197,20 @@ internal sealed class BucketMigration(
         }
     }
 
-    private IAsyncEnumerable<KeyPair> ListAsync(CancellationToken cancellationToken) => KeyPair.MergeAsync(
-        source.ListKeysAsync(target.Name, cancellationToken).Select(key =>
+    private IAsyncEnumerable<KeyPair> ListAsync(KeyRange range, CancellationToken cancellationToken) => KeyPair.MergeAsync(
+        range.Cut(source.ListKeysAsync(target.Name, range.Prefix, cancellationToken), key => key.Key).Select(key =>
         {
             Deletes &= key.Problems.Count == 0;
+            _holdsTables |= ConsistentCopy.IsRoot(key.Key);
             return key;
         }),
-        _exists ? target.Listing.ListKeysAsync(cancellationToken) : AsyncEnumerable.Empty<SourceKey>(),
+        _exists
+            ? range.Cut(target.Listing.ListKeysAsync(range.Prefix, cancellationToken), key => key.Key)
+            : AsyncEnumerable.Empty<SourceKey>(),
         cancellationToken);
 
-    private Task SyncAsync(bool compares, CancellationToken cancellationToken) => Parallel.ForEachAsync(
-        ListAsync(cancellationToken),
-        new ParallelOptions { MaxDegreeOfParallelism = run.Options.Concurrency, CancellationToken = cancellationToken },
-        async (pair, token) => await new KeySync(this, pair, run).RunAsync(compares, token));
+    private Task SyncAsync(bool compares, CancellationToken cancellationToken) => ForEachKeyAsync(
+        KeyRange.All, async (pair, token) => await new KeySync(this, pair, run).RunAsync(compares, token), cancellationToken);
 
     private async Task TryAsync(Func<Task> pass)
     {

@@ -29,6 +29,12 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
     private KeyPair _pair = pair;
     private int _attempt;
 
+    /// <summary>How often the key is listed again because it has changed, before that counts as a failure.</summary>
+    public int MaxListings { get; init; } = MaxAttempts;
+
+    /// <summary>Whether a version could not be copied, deleted or compared.</summary>
+    public bool HasFailed => _failedIds.Count > 0;
+
     private string Key => _pair.Source.Key;
 
     public async Task RunAsync(bool compares, CancellationToken cancellationToken)
@@ -230,7 +236,7 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
 
     private bool ConcernsOneVersion(Exception failure) => failure switch
     {
-        SourceChangedException => _attempt >= MaxAttempts,
+        SourceChangedException => _attempt >= MaxListings,
         S3Exception { RejectsCredentials: true } => false,
         S3Exception refusal => refusal.Status is not (HttpStatusCode.InsufficientStorage or HttpStatusCode.ServiceUnavailable),
         _ => failure is InvalidDataException or IOException or HttpRequestException or UnauthorizedAccessException,

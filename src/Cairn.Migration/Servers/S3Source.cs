@@ -22,7 +22,22 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
     public void Dispose() => _reader.Dispose();
 
     public IAsyncEnumerable<SourceKey> ListKeysAsync(string bucket, CancellationToken cancellationToken) =>
-        _buckets[bucket].ListKeysAsync(cancellationToken);
+        ListKeysAsync(bucket, "", cancellationToken);
+
+    public IAsyncEnumerable<SourceKey> ListKeysAsync(string bucket, string prefix, CancellationToken cancellationToken) =>
+        _buckets[bucket].ListKeysAsync(prefix, cancellationToken);
+
+    public async Task<byte[]?> FindContentAsync(string bucket, string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _reader.ReadBytesAsync(new S3Request(HttpMethod.Get, bucket, key), cancellationToken);
+        }
+        catch (InvalidDataException refusal) when (ServerReader.StatusOf(refusal) == HttpStatusCode.NotFound)
+        {
+            return null;
+        }
+    }
 
     public async Task<SourceKey> RefreshAsync(string bucket, SourceKey listed, CancellationToken cancellationToken)
     {

@@ -30,10 +30,10 @@ internal sealed class ServerBucket(ServerReader reader, string name, bool hasVer
     public S3Request CreateRequest(HttpMethod method, string key, string id) =>
         new S3Request(method, name, key).With("versionId", hasVersions ? id : null);
 
-    public async IAsyncEnumerable<SourceKey> ListKeysAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    public async IAsyncEnumerable<SourceKey> ListKeysAsync(string prefix, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         List<ServerVersion> versions = [];
-        await foreach (ServerVersion version in ListAsync(prefix: null, PageSize, cancellationToken))
+        await foreach (ServerVersion version in ListAsync(prefix.Length > 0 ? prefix : null, PageSize, cancellationToken))
         {
             if (versions.Count > 0 && versions[0].Key != version.Key)
             {

@@ -16,6 +16,13 @@ public interface IMigrationSource
     /// <summary>Lists each key of a bucket once, in <see cref="Utf8Order"/>. A migration lists each bucket three times.</summary>
     IAsyncEnumerable<SourceKey> ListKeysAsync(string bucket, CancellationToken cancellationToken);
 
+    /// <summary>Lists the keys that have a prefix. Only a source that can change needs to do that quickly.</summary>
+    IAsyncEnumerable<SourceKey> ListKeysAsync(string bucket, string prefix, CancellationToken cancellationToken) =>
+        ListKeysAsync(bucket, cancellationToken).Where(key => key.Key.StartsWith(prefix, StringComparison.Ordinal));
+
+    /// <summary>Reads the current version of a small object. Returns null if there is none, or if the source cannot change.</summary>
+    Task<byte[]?> FindContentAsync(string bucket, string key, CancellationToken cancellationToken) => Task.FromResult<byte[]?>(null);
+
     /// <summary>Lists one key again. A source that cannot change returns <paramref name="listed"/>.</summary>
     Task<SourceKey> RefreshAsync(string bucket, SourceKey listed, CancellationToken cancellationToken);
 }

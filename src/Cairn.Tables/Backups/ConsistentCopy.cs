@@ -1,4 +1,5 @@
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Iceberg;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Streaming;
 
@@ -11,19 +12,39 @@ namespace Cairn.Tables.Backups;
 /// (3) note the states again. The copied root lies between the two states, so it is usable if nothing that the first state needs has
 /// been dropped; (4) copy the other tables again. This is quick, because most of their files are in the copy already.
 /// </remarks>
-/// <param name="tables">The bucket.</param>
+/// <param name="listKeys">Lists the keys of the bucket that have a prefix.</param>
+/// <param name="read">
+/// Reads a small object, or returns null if it does not exist. A <see cref="TableException"/> fails only its table.
+/// </param>
 /// <param name="copyRange">
 /// Makes the copy equal to a new listing of the keys from the first (inclusive) to the second (exclusive). Null means the bucket's end.
 /// </param>
-public sealed class ConsistentCopy(TableEnvironment tables, Func<string, string?, Task> copyRange)
+public sealed class ConsistentCopy(
+    Func<string, CancellationToken, Task<string[]>> listKeys,
+    Func<string, CancellationToken, Task<byte[]?>> read,
+    Func<string, string?, Task> copyRange)
 {
     /// <summary>Each attempt covers fewer tables in less time, so a table rarely needs more than two.</summary>
     private const int MaxAttempts = 8;
 
-    private readonly TableRoots _roots = new(tables);
+    /// <summary>The last footprint of each table. Most tables do not change, so their metadata is read only once.</summary>
+    private readonly Dictionary<string, Footprint> _known = [];
+
+    public ConsistentCopy(TableEnvironment tables, Func<string, string?, Task> copyRange)
+        : this(
+            async (prefix, token) => [.. (await tables.Store.ListAllAsync(prefix, token)).Select(listed => listed.Key)],
+            async (key, token) => (await tables.Store.ReadAsync(key, token))?.Content,
+            copyRange)
+    {
+    }
+
+    /// <summary>Whether a key is the root of a table. A bucket that has such a key is a tables bucket, whatever its name.</summary>
+    public static bool IsRoot(string key) =>
+        key.StartsWith(StoreKeys.Roots, StringComparison.Ordinal) && Guid.TryParseExact(key[StoreKeys.Roots.Length..], "D", out _);
 
     /// <summary>Copies the bucket, and reports the id and the problem of each table whose copy may be inconsistent.</summary>
-    public async Task RunAsync(Action<string, string> fail, CancellationToken cancellationToken)
+    /// <returns>The ids of those reported tables that are intact in the bucket, but changed too quickly.</returns>
+    public async Task<string[]> RunAsync(Action<string, string> fail, CancellationToken cancellationToken)
     {
         Dictionary<string, Footprint> before = await ReadAsync(await ListIdsAsync(cancellationToken), fail, cancellationToken); // (1)
         await copyRange("", StoreKeys.Roots); // (2)
@@ -48,7 +69,7 @@ public sealed class ConsistentCopy(TableEnvironment tables, Func<string, string?
             if (attempt == MaxAttempts)
             {
                 Array.ForEach(pending, id => fail(id, "The table changed too quickly to be copied in a consistent state."));
-                return;
+                return pending;
             }
 
             IEnumerable<string> keys =
@@ -66,6 +87,8 @@ public sealed class ConsistentCopy(TableEnvironment tables, Func<string, string?
 
             before = after;
         }
+
+        return [];
     }
 
     /// <summary>Returns the first key after a single key, or after a prefix that ends in a slash.</summary>
@@ -79,7 +102,7 @@ public sealed class ConsistentCopy(TableEnvironment tables, Func<string, string?
             && !before.Snapshots.Except(after.Snapshots).Any();
 
     private async Task<string[]> ListIdsAsync(CancellationToken cancellationToken) =>
-        [.. (await tables.Store.ListAllAsync(StoreKeys.Roots, cancellationToken)).Select(root => root.Key[StoreKeys.Roots.Length..])];
+        [.. (await listKeys(StoreKeys.Roots, cancellationToken)).Select(key => key[StoreKeys.Roots.Length..])];
 
     private async Task<Dictionary<string, Footprint>> ReadAsync(string[] ids, Action<string, string> fail, CancellationToken stop)
     {
@@ -88,9 +111,9 @@ public sealed class ConsistentCopy(TableEnvironment tables, Func<string, string?
         {
             try
             {
-                if (await _roots.ReadAsync(id, stop) is { } state)
+                if (await FindAsync(id, stop) is { } footprint)
                 {
-                    found[id] = new Footprint(state);
+                    found[id] = footprint;
                 }
             }
             catch (TableException unreadable)
@@ -100,6 +123,47 @@ public sealed class ConsistentCopy(TableEnvironment tables, Func<string, string?
         }
 
         return found;
+    }
+
+    private async Task<Footprint?> FindAsync(string id, CancellationToken cancellationToken)
+    {
+        string key = StoreKeys.Roots + id;
+        string? missing = null;
+        while (await read(key, cancellationToken) is { } content)
+        {
+            var root = TableRoot.Decode(content, key);
+            if (_known.TryGetValue(id, out Footprint? known) && known.MetadataKey == root.Metadata)
+            {
+                return known;
+            }
+
+            if (await read(root.Metadata, cancellationToken) is { } metadata)
+            {
+                return _known[id] = Parse(id, root, metadata);
+            }
+
+            // Later commits may have removed the file. In that case the root has changed too.
+            if (missing == root.Metadata)
+            {
+                throw new TableException(TableError.Damaged, $"The metadata file {missing} is missing. Restore it from a copy.");
+            }
+
+            missing = root.Metadata;
+        }
+
+        return null;
+    }
+
+    private static Footprint Parse(string id, TableRoot root, byte[] metadata)
+    {
+        try
+        {
+            return new Footprint(new TableState(id, root, etag: "", new TableMetadata(metadata)));
+        }
+        catch (Exception failure) when (JsonText.IsMalformed(failure))
+        {
+            throw new TableException(TableError.Damaged, $"The metadata file {root.Metadata} is malformed: {failure.Message}", failure);
+        }
     }
 
     /// <summary>What a state of a table depends on. The states themselves are too large to keep for all tables.</summary>
@@ -119,6 +183,8 @@ public sealed class ConsistentCopy(TableEnvironment tables, Func<string, string?
         public bool HasOffsets { get; } = state.Outline.Offsets.Count > 0;
 
         public bool HoldsRejected { get; } = RejectedMessages.AreKeptIn(state.Outline);
+
+        public string MetadataKey { get; } = state.Root.Metadata;
 
         public long Version { get; } = state.Root.Version;
 

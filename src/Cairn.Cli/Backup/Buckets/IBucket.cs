@@ -34,6 +34,9 @@ internal interface IBucket
     Task<Dictionary<string, string>?> ReadAsync(
         S3ListedVersion version, Func<ReadOnlyMemory<byte>, Task>? takeBlock, CancellationToken cancellationToken);
 
+    /// <summary>Reads the current version of a small object. Returns null if there is none.</summary>
+    Task<byte[]?> FindContentAsync(string key, CancellationToken cancellationToken);
+
     /// <summary>Writes an object. If the blocks fail, nothing is written.</summary>
     Task PutAsync(
         string key, Dictionary<string, string> headers, long size, IAsyncEnumerable<byte[]> blocks, CancellationToken cancellationToken);

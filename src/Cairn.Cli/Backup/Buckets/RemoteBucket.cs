@@ -117,6 +117,26 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         }
     }
 
+    public async Task<byte[]?> FindContentAsync(string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using S3Object found = await client.GetObjectAsync(bucket, key, range: null, cancellationToken);
+            using MemoryStream content = new();
+            await found.Content.CopyToAsync(content, cancellationToken);
+            return content.ToArray();
+        }
+        catch (S3Exception refused)
+        {
+            if (refused.Code == "NoSuchKey")
+            {
+                return null;
+            }
+
+            throw new RefusedException(refused.Message);
+        }
+    }
+
     public Task PutAsync(
         string key,
         Dictionary<string, string> headers,

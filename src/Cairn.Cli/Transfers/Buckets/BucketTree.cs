@@ -1,6 +1,7 @@
 using System.Net;
 using Cairn.Cli.Remote;
 using Cairn.Client.S3;
+using Cairn.Tables.Backups;
 
 namespace Cairn.Cli.Transfers.Buckets;
 
@@ -12,6 +13,7 @@ internal sealed class BucketTree : ITree
     private readonly ParallelTransfer _uploads;
     private readonly CopyEncryption _encryption;
     private readonly ClosedInventories _inventories;
+    private int _tableWarnings;
 
     /// <param name="location">The bucket and the prefix.</param>
     /// <param name="server">The text before the bucket in messages, such as "s3://".</param>
@@ -55,6 +57,16 @@ internal sealed class BucketTree : ITree
     /// <inheritdoc cref="ClosedInventories.TrySkip"/>
     public bool TrySkipInventory(string name, S3Exception failure) =>
         _inventories.TrySkip(Location.Prefix + name, failure);
+
+    /// <summary>Warns once if an entry of a source shows that it is a tables bucket, which cannot be copied key by key.</summary>
+    public void WarnOfTables(string name)
+    {
+        if (ConsistentCopy.IsRoot(Location.Prefix + name) && Interlocked.Exchange(ref _tableWarnings, 1) == 0)
+        {
+            _report.Warn($"{Location.Bucket} holds SQL tables, and this command cannot make a consistent copy of tables that are "
+                + "in use; use cairn backup or cairn migrate");
+        }
+    }
 
     public IAsyncEnumerable<TreeEntry> ListAsync(bool isSorted, CancellationToken cancellationToken) => Location
         .ListAsync(cancellationToken)

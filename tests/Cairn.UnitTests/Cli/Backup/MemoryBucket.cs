@@ -148,6 +148,9 @@ internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IB
         return found?.Headers;
     }
 
+    public Task<byte[]?> FindContentAsync(string key, CancellationToken cancellationToken) => Do(() =>
+        _entries.FindLast(entry => entry.Listed.Key == key)?.Content is { } text ? Encoding.ASCII.GetBytes(text) : null);
+
     public async Task PutAsync(
         string key, Dictionary<string, string> headers, long size, IAsyncEnumerable<byte[]> blocks, CancellationToken cancellationToken)
     {
