@@ -31,6 +31,7 @@ internal static class KeyOperations
                     BytesPerSecond = key.Value.Rates.BytesPerSecond is > 0 and long bytes ? bytes : null,
                     StoredBytes = key.Value.MaxBucketBytes is > 0 and long stored ? stored : null,
                     Policy = key.Value.Policy is { } json ? JsonElement.Parse(json) : null,
+                    IsShareLink = SharePolicy.Find(key.Value) is null ? null : true,
                 }),
         ];
         return await call.AnswerAsync(keys, IdentityJson.Default.KeyReportArray);

@@ -170,33 +170,35 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
         progress.AddKey();
     }
 
-    private async Task<bool> IsCurrentAsync(KeyPair pair, SavedVersion version, CancellationToken cancellationToken) =>
-        pair.Listed is [.., { IsDeleteMarker: false } listed] && listed.ETag == version.ETag && listed.Size == version.Size
-        && await target.ReadAsync(listed, takeBlock: null, cancellationToken) is { } headers && version.HasHeaders(headers)
-        && await IsReadableAsync(listed, cancellationToken);
-
-    private async Task<bool> IsReadableAsync(S3ListedVersion listed, CancellationToken cancellationToken)
+    private async Task<bool> IsCurrentAsync(KeyPair pair, SavedVersion version, CancellationToken cancellationToken)
     {
-        if (await FindReadProblemAsync(listed, cancellationToken) is not { } problem)
+        if (pair.Listed is not [.., { IsDeleteMarker: false } listed] || listed.ETag != version.ETag || listed.Size != version.Size
+            || await target.ReadAsync(listed, takeBlock: null, cancellationToken) is not { } headers || !version.HasHeaders(headers))
         {
-            return true;
+            return false;
         }
 
-        progress.Tell($"note     {listed.Key}: The present object cannot be read. {problem}");
-        return false;
-    }
-
-    /// <summary>Reads a version to its end, because its record can outlive its shards or its master key.</summary>
-    private async Task<string?> FindReadProblemAsync(S3ListedVersion listed, CancellationToken cancellationToken)
-    {
         try
         {
-            return await target.ReadAsync(listed, static _ => Task.CompletedTask, cancellationToken) is null ? "It is gone." : null;
+            return await ReadAndCompareAsync(listed, version, cancellationToken);
         }
         catch (RefusedException refused)
         {
-            return refused.Message;
+            progress.Tell($"note     {listed.Key}: The present object cannot be read. {refused.Message}");
+            return false;
         }
+    }
+
+    /// <summary>Reads a version to its end, and compares its bytes with the backup unless the ETags prove that they are equal.</summary>
+    private async Task<bool> ReadAndCompareAsync(S3ListedVersion listed, SavedVersion version, CancellationToken cancellationToken)
+    {
+        bool isProven = KeyPair.FactsOf(listed).ProvesSameContent(KeyPair.FactsOf(version));
+        bool isEqual = true;
+        int index = 0;
+        return await target.ReadAsync(listed, CompareAsync, cancellationToken) is not null && isEqual;
+
+        async Task CompareAsync(ReadOnlyMemory<byte> block) => isEqual = isProven || (isEqual && index < version.Blocks.Length
+            && (await archive.ReadBlockAsync(version.Blocks[index++], cancellationToken)).AsSpan().SequenceEqual(block.Span));
     }
 
     /// <summary>Writes the versions of a key in their order. Those that the target has must be the first of them.</summary>
@@ -248,7 +250,6 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
     private async Task DemandContentAsync(SavedVersion version, CancellationToken cancellationToken) =>
         _ = await BackupCheck.ReadAsync(archive, version, progress, cancellationToken).CountAsync(cancellationToken);
 
-    /// <summary>Compares the bytes where the ETags differ, as they do after an upload in other parts.</summary>
     private async Task<bool> HasContentAsync(S3ListedVersion listed, SavedVersion version, CancellationToken cancellationToken)
     {
         bool isEqual = listed.IsDeleteMarker == version.IsDeleteMarker && listed.Size == version.Size;
@@ -257,24 +258,18 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
             return isEqual;
         }
 
-        if (listed.ETag == version.ETag)
+        try
+        {
+            return await ReadAndCompareAsync(listed, version, cancellationToken);
+        }
+        catch (RefusedException refused) when (listed.ETag == version.ETag)
         {
             // A version cannot be replaced in its place, but it must not keep the newer ones away.
-            if (await FindReadProblemAsync(listed, cancellationToken) is { } problem)
-            {
-                progress.Fail(
-                    $"{listed.Key} from {BackupTime.Format(version.Modified)}",
-                    $"The destination bucket lists this version, but cannot read it. Restore it into a new bucket. {problem}");
-            }
-
+            progress.Fail(
+                $"{listed.Key} from {BackupTime.Format(version.Modified)}",
+                $"The destination bucket lists this version, but cannot read it. Restore it into a new bucket. {refused.Message}");
             return true;
         }
-
-        int index = 0;
-        return await target.ReadAsync(listed, CompareAsync, cancellationToken) is not null && isEqual;
-
-        async Task CompareAsync(ReadOnlyMemory<byte> block) => isEqual = isEqual && index < version.Blocks.Length
-            && (await archive.ReadBlockAsync(version.Blocks[index++], cancellationToken)).AsSpan().SequenceEqual(block.Span);
     }
 
     private async Task WriteAsync(KeyPair pair, SavedVersion version, CancellationToken cancellationToken)

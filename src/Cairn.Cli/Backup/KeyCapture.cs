@@ -2,6 +2,7 @@ using Cairn.Backup;
 using Cairn.Backup.Format;
 using Cairn.Cli.Backup.Buckets;
 using Cairn.Client.Admin;
+using Cairn.Client.Copying;
 using Cairn.Client.S3;
 
 namespace Cairn.Cli.Backup;
@@ -63,7 +64,7 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
         foreach (S3ListedVersion listed in pair.Listed)
         {
             live.Remove(listed.Id, out SavedVersion? old);
-            bool isKnown = old is not null && IsSameDate(old.Modified, listed.ModifiedAt) && old.ETag == listed.ETag;
+            bool isKnown = old is not null && KeyPair.FactsOf(old).IsSameWrite(KeyPair.FactsOf(listed));
             SavedVersion? saved = old;
             try
             {
@@ -111,18 +112,14 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
             return start;
         }
 
+        VersionFacts facts = KeyPair.FactsOf(listed);
         DateTimeOffset? passed = pair.Saved
-            .Where(saved => saved.Id == listed.Id && saved.From <= start && (IsSameDate(saved.Modified, listed.ModifiedAt)
-                ? saved.Until is not null && saved.ETag == listed.ETag
+            .Where(saved => saved.Id == listed.Id && saved.From <= start && (facts.HasSameDate(KeyPair.FactsOf(saved))
+                ? saved.Until is not null && facts.IsSameWrite(KeyPair.FactsOf(saved))
                 : saved.Modified > listed.ModifiedAt))
             .Max(saved => (DateTimeOffset?)(saved.Until ?? saved.From));
         return passed is null ? listed.ModifiedAt : times[("put", listed.Id)].Where(time => time > passed).DefaultIfEmpty(start).Max();
     }
-
-    /// <summary>Older releases list a version from another store without its milliseconds.</summary>
-    private static bool IsSameDate(DateTimeOffset saved, DateTimeOffset listed) => saved == listed
-        || (saved.ToUnixTimeSeconds() == listed.ToUnixTimeSeconds()
-            && (saved.Millisecond == 0 || listed.Millisecond == 0));
 
     /// <summary>The times of the changes, by their kind and by the version id that S3 shows.</summary>
     /// <remarks>The log knows a version from another store by an internal id, which ends with the last 16 digits of its UUID.</remarks>

@@ -1,4 +1,5 @@
 using Cairn.Backup.Format;
+using Cairn.Client.Copying;
 using Cairn.Client.S3;
 using Cairn.Primitives.Codecs;
 
@@ -15,6 +16,10 @@ internal sealed record KeyPair(string Key, SavedVersion[] Saved, S3ListedVersion
         return ListingMerge.PairAsync(histories, history => history.Key, keys, versions => versions[0].Key, cancellationToken)
             .Select(pair => new KeyPair(pair.Left?.Key ?? pair.Right![0].Key, pair.Left?.Versions ?? [], OldestFirst(pair.Right ?? [])));
     }
+
+    public static VersionFacts FactsOf(SavedVersion saved) => new(saved.Modified, saved.Size, saved.ETag);
+
+    public static VersionFacts FactsOf(S3ListedVersion listed) => new(listed.ModifiedAt, listed.Size, listed.ETag);
 
     /// <summary>Reverses the listing of a key. A version that is replaced between two pages may be listed twice.</summary>
     public static S3ListedVersion[] OldestFirst(IEnumerable<S3ListedVersion> listed) =>

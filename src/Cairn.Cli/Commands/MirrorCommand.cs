@@ -41,6 +41,7 @@ internal sealed class MirrorCommand
                 temporary, {TargetOptions.TokenVariable}. The target bucket must exist.
                 Content, metadata, tags and encryption are copied; older versions and locks are not. --watch reads the change log of a
                 Cairn source; other sources are compared every minute. The exit code is 4 if some objects could not be copied.
+                After a Cairn source was restored or created again, --watch keeps and names the copies that are newer.
                 """,
         };
         command.Add(mirror._source);
@@ -109,6 +110,7 @@ internal sealed class MirrorCommand
                 return mirror.HasFailed ? ExitCodes.Findings : ExitCodes.Success;
             }
 
+            mirror.HoldBackNewerCopies(DescribeChoices(source, url));
             using AdminClient log = new(home);
             string pair = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{source} {url.Authority}/{target}")))[..12];
             ChangeFeed feed = new(log, source.Bucket, $"mirror-{pair}/{source.Bucket}");
@@ -121,6 +123,10 @@ internal sealed class MirrorCommand
             return await FailAsync(failure is S3Exception ? ExitCodes.Failure : ExitCodes.Unavailable, subject + failure.Message);
         }
     }
+
+    private static string DescribeChoices(S3Location source, Uri target) =>
+        $"To bring them back, run 'cairn sync {target.AbsoluteUri} s3://{source}' with the same --endpoint, first with "
+        + "--dry-run. To overwrite or delete them, run this command once without --watch.";
 
     private static bool Contains(S3Location outer, S3Location inner) =>
         outer.Bucket == inner.Bucket && inner.Prefix.StartsWith(outer.Prefix, StringComparison.Ordinal);

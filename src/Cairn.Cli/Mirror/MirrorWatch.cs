@@ -3,6 +3,7 @@ using System.Net;
 using Cairn.Cli.Output;
 using Cairn.Cli.Remote;
 using Cairn.Client.Admin;
+using Cairn.Client.Copying;
 
 namespace Cairn.Cli.Mirror;
 
@@ -24,6 +25,9 @@ internal sealed class MirrorWatch(BucketMirror mirror, ChangeFeed feed, TextWrit
     /// <summary>All changes up to this position have been attempted. It is null until a comparison has finished.</summary>
     private long? _position;
 
+    /// <summary>The gaps in the source's history to which the position belongs.</summary>
+    private HistoryGap[] _gaps = [];
+
     private bool _isFallbackReported;
 
     /// <summary>Runs until it is canceled.</summary>
@@ -34,10 +38,11 @@ internal sealed class MirrorWatch(BucketMirror mirror, ChangeFeed feed, TextWrit
             try
             {
                 FollowerReport? following = await TryFollowAsync(cancellationToken); // (1)
+                await CheckHistoryAsync(cancellationToken);
                 bool isFollowing = _position is { } reached && !ChangeFeed.HasGap(following, reached);
                 if (isFollowing)
                 {
-                    _failed = [.. await mirror.ApplyAsync(_failed, cancellationToken)];
+                    _failed = [.. await mirror.ApplyAsync(_failed, areLogged: false, cancellationToken)];
                 }
 
                 if (!isFollowing || (_failed.Count == 0 && mirror.OwesDeletions))
@@ -57,6 +62,20 @@ internal sealed class MirrorWatch(BucketMirror mirror, ChangeFeed feed, TextWrit
                 await Task.Delay(RetryPause, cancellationToken);
             }
         }
+    }
+
+    /// <summary>Returns false and forgets the position if the source was restored or created again since the last call.</summary>
+    private async Task<bool> CheckHistoryAsync(CancellationToken cancellationToken)
+    {
+        HistoryGap[] gaps = await mirror.ReadGapsAsync(cancellationToken);
+        if (gaps.SequenceEqual(_gaps))
+        {
+            return true;
+        }
+
+        _gaps = gaps;
+        _position = null;
+        return false;
     }
 
     private async Task<FollowerReport?> TryFollowAsync(CancellationToken cancellationToken)
@@ -94,7 +113,12 @@ internal sealed class MirrorWatch(BucketMirror mirror, ChangeFeed feed, TextWrit
         while (_failed.Count == 0 || (_failed.Count <= MirrorReport.MaxFailures && Stopwatch.GetElapsedTime(began) < ComparePause))
         {
             ChangesReport report = await feed.ReadAsync(position, cancellationToken);
-            _failed.UnionWith(await mirror.ApplyAsync(report.Changes.Select(change => change.Key), cancellationToken));
+            if (!await CheckHistoryAsync(cancellationToken))
+            {
+                return;
+            }
+
+            _failed.UnionWith(await mirror.ApplyAsync(report.Changes.Select(change => change.Key), areLogged: true, cancellationToken));
             if (report.Position > position)
             {
                 _position = position = report.Position;

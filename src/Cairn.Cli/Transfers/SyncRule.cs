@@ -3,10 +3,10 @@ namespace Cairn.Cli.Transfers;
 /// <summary>How a sync decides that an entry which has the same size on both sides needs no copy.</summary>
 internal enum SyncRule
 {
-    /// <summary>The times show that nothing has changed, or else the contents are equal.</summary>
+    /// <summary>The times of a file show that nothing has changed, or else the contents are equal.</summary>
     TimesThenContent,
 
-    /// <summary>The contents are equal.</summary>
+    /// <summary>The contents are equal, and the target can be read.</summary>
     Content,
 
     /// <summary>The size alone is enough.</summary>

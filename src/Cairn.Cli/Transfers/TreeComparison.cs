@@ -1,4 +1,5 @@
 using Cairn.Cli.Transfers.Buckets;
+using Cairn.Client.Copying;
 using Cairn.Client.S3;
 using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Memory;
@@ -37,7 +38,8 @@ internal sealed class TreeComparison(ITree source, ITree target, TransferOptions
                 string? difference = pair.Target is null ? "only-in-source"
                     : pair.Source is null ? "only-in-target"
                     : pair.Source.Size != pair.Target.Size ? "size-differs"
-                    : await HasSameContentAsync(pair.Source, pair.Target, token) ? null
+                    : await IsEqualWithoutReadingAsync(pair.Source, pair.Target, token) ? null
+                    : await HasSameBytesAsync(pair.Source, pair.Target, token) ? null
                     : "content-differs";
                 if (difference is not null && (pair.Source ?? pair.Target) is { } entry)
                 {
@@ -48,15 +50,13 @@ internal sealed class TreeComparison(ITree source, ITree target, TransferOptions
         return names;
     }
 
-    public async Task<bool> HasSameContentAsync(TreeEntry left, TreeEntry right, CancellationToken cancellationToken) =>
-        left.Size == right.Size
-        && (left.Size == 0
-            || (TrustsETags && await HasSameETagAsync(left, right, cancellationToken))
-            || await HasSameBytesAsync(left, right, cancellationToken));
+    /// <summary>Whether two entries of the same size are known to be equal without a download.</summary>
+    public async Task<bool> IsEqualWithoutReadingAsync(TreeEntry left, TreeEntry right, CancellationToken cancellationToken) =>
+        left.Size == 0 || (TrustsETags && await HasSameETagAsync(left, right, cancellationToken));
 
     private static async Task<bool> HasETagAsync(ITree folder, TreeEntry file, string eTag, CancellationToken cancellationToken)
     {
-        int? parts = ETagDigest.CountParts(eTag);
+        int? parts = VersionFacts.CountParts(eTag);
         long partBytes = parts > 1 ? ParallelTransfer.PartBytes : file.Size;
         if (parts != (file.Size + partBytes - 1) / partBytes)
         {
@@ -70,9 +70,9 @@ internal sealed class TreeComparison(ITree source, ITree target, TransferOptions
     private async Task<bool> HasSameETagAsync(TreeEntry left, TreeEntry right, CancellationToken cancellationToken) =>
         source is not BucketTree ? await HasETagAsync(source, left, right.ETag, cancellationToken)
         : target is not BucketTree ? await HasETagAsync(target, right, left.ETag, cancellationToken)
-        : left.ETag == right.ETag && ETagDigest.CountParts(left.ETag) is not null;
+        : left.Facts.ProvesSameContent(right.Facts);
 
-    private async Task<bool> HasSameBytesAsync(TreeEntry left, TreeEntry right, CancellationToken cancellationToken)
+    public async Task<bool> HasSameBytesAsync(TreeEntry left, TreeEntry right, CancellationToken cancellationToken)
     {
         int chunkBytes = (int)Math.Min(ContentReader.ChunkBytes, left.Size + 1);
         using ContentReader first = await OpenAsync(source, left);

@@ -1,3 +1,5 @@
+using Cairn.Client.Copying;
+
 namespace Cairn.Cli.Transfers;
 
 /// <summary>A file or an object, as it was when it was listed.</summary>
@@ -9,6 +11,8 @@ internal sealed record TreeEntry(string Name, long Size, DateTimeOffset Modified
 {
     /// <summary>The time of the last change. For a file this is its ctime, which tools that restore old files cannot set back.</summary>
     public DateTimeOffset ChangedAt { get; init; } = ModifiedAt;
+
+    public VersionFacts Facts => new(ModifiedAt, Size, ETag);
 
     /// <summary>Whether this is one of the empty objects that consoles create to represent a folder.</summary>
     public bool IsFolderMarker => Size == 0 && Name is "" or [.., '/'];

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Cairn.Cli.Remote;
 using Cairn.Cli.Transfers.Buckets;
 using Cairn.Cli.Transfers.Local;
 using Cairn.Client.Copying;
@@ -34,6 +35,10 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
     public DeletionGuard Guard { get; init; }
 
     public SyncRule Rule { get; init; }
+
+    /// <summary>Is asked before an entry of the target is replaced or deleted, and can keep it. The source's entry may be null.</summary>
+    public Func<TreeEntry?, TreeEntry, CancellationToken, Task<bool>> HoldsBackAsync { get; init; } =
+        static (_, _, _) => Task.FromResult(false);
 
     /// <summary>Whether the sync should have deleted entries, but has failed.</summary>
     public bool OwesDeletions { get; private set; }
@@ -106,6 +111,11 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
                 yield break;
             }
 
+            if (await HoldsBackAsync(null, copy!, cancellationToken))
+            {
+                continue;
+            }
+
             _blocked?.NoteDeletion(copy!.Name);
             yield return copy!;
         }
@@ -164,23 +174,26 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
     {
         SyncRule.Size => true,
         SyncRule.Content => false,
-        SyncRule.SourceETag => original.ETag == copy.ETag,
+        SyncRule.SourceETag => original.Facts.ProvesSameContent(copy.Facts),
+
+        // An object can replace another one under an old date, as it does in a migration or a restore.
+        _ when source is BucketTree && target is BucketTree => original.Facts.ProvesSameContent(copy.Facts),
         _ => IsCurrentByTime(original, copy),
     };
 
     private bool IsCurrentByTime(TreeEntry original, TreeEntry copy)
     {
-        // A download gets the time of its object. For two objects of one part each, the ETags are better evidence than the times.
+        // A download gets the time of its object.
         return target is FolderTree
             ? copy.ModifiedAt.ToUnixTimeSeconds() == original.ModifiedAt.ToUnixTimeSeconds()
                 && copy.ChangedAt - original.ModifiedAt > SameTimeMargin
-            : copy.ModifiedAt - original.ChangedAt > ClockMargin
-                && (ETagDigest.CountParts(original.ETag), ETagDigest.CountParts(copy.ETag)) is not (1, 1);
+            : copy.ModifiedAt - original.ChangedAt > ClockMargin;
     }
 
     private async Task UpdateAsync(TreeEntry original, TreeEntry? copy, CancellationToken cancellationToken)
     {
-        if (copy is not null && await IsEqualAsync(original, copy, cancellationToken))
+        if (copy is not null
+            && (await IsEqualAsync(original, copy, cancellationToken) || await HoldsBackAsync(original, copy, cancellationToken)))
         {
             report.Expect(-original.Size);
             return;
@@ -215,17 +228,58 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
 
         if (Rule == SyncRule.SourceETag && target is BucketTree bucket)
         {
-            return await SourceETag.IsRecordedAsync(bucket.Location, original, cancellationToken);
+            return (original.Facts.HasDigest || original.ModifiedAt < copy.ModifiedAt)
+                && await SourceETag.IsRecordedAsync(bucket.Location, original, cancellationToken);
         }
 
         try
         {
-            return await _comparison.HasSameContentAsync(original, copy, cancellationToken);
+            return await HasSameContentAsync(original, copy, cancellationToken);
         }
-        catch (S3Exception unreadable) when (unreadable.Code is "AccessDenied" or "InvalidObjectState" or "NoSuchKey")
+        catch (S3Exception unreadable) when (BucketTree.IsWithheld(unreadable) || unreadable.Code == "NoSuchKey")
         {
-            // A key that may only list and write can still sync. If it is the source that cannot be read, the copy reports that.
+            // A key that may only list and write can still sync, and then only the times are left to go by. If it is the source that
+            // cannot be read, the copy reports that.
+            return BucketTree.IsWithheld(unreadable) && Rule != SyncRule.Content && IsCurrentByTime(original, copy)
+                && (VersionFacts.CountParts(original.ETag), VersionFacts.CountParts(copy.ETag)) is not (1, 1);
+        }
+        catch (Exception failure) when (target is BucketTree && RemoteCall.IsServerFailure(failure))
+        {
+            if (await IsReadableAsync(copy, cancellationToken))
+            {
+                throw;
+            }
+
             return false;
         }
+    }
+
+    private async Task<bool> HasSameContentAsync(TreeEntry original, TreeEntry copy, CancellationToken cancellationToken)
+    {
+        if (await _comparison.IsEqualWithoutReadingAsync(original, copy, cancellationToken))
+        {
+            return Rule != SyncRule.Content || await IsReadableAsync(copy, cancellationToken);
+        }
+
+        // A checksum may have only 32 bits, so it merely confirms what the times suggest.
+        if (Rule != SyncRule.Content && source is BucketTree from && target is BucketTree to && IsCurrentByTime(original, copy)
+            && await from.FindChecksumAsync(original, cancellationToken) is { } checksum
+            && checksum == await to.FindChecksumAsync(copy, cancellationToken))
+        {
+            return true;
+        }
+
+        return await _comparison.HasSameBytesAsync(original, copy, cancellationToken);
+    }
+
+    private async Task<bool> IsReadableAsync(TreeEntry copy, CancellationToken cancellationToken)
+    {
+        if (target is not BucketTree bucket || await bucket.FindReadProblemAsync(copy, cancellationToken) is not { } problem)
+        {
+            return true;
+        }
+
+        report.Warn($"{target.Describe(copy.Name)} cannot be read, so it is copied again: {problem}");
+        return false;
     }
 }

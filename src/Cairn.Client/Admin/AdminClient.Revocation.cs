@@ -13,6 +13,9 @@ public sealed partial class AdminClient
     /// </remarks>
     public Action<RevocationReport>? Reported { get; init; }
 
+    /// <summary>Whether a change was sent that asks for a report. Changes that cannot take access away have none.</summary>
+    public bool HasAskedForReport { get; private set; }
+
     /// <summary>Ends everything that stems from a user, access key or role, in one change.</summary>
     public Task<RevocationReport> RevokeAsync(RevocationRequest leak, CancellationToken cancellationToken) => SendAsync(
         Request(AdminPaths.Revoke, leak, IdentityJson.Default.RevocationRequest),
@@ -27,6 +30,7 @@ public sealed partial class AdminClient
 
     private async Task SendReportedAsync(S3Request request, CancellationToken cancellationToken)
     {
+        HasAskedForReport = Reported is not null;
         using HttpResponseMessage response =
             await SendAsync(Reported is null ? request : request.With("report", "true"), cancellationToken);
         if (Reported is not null && response.StatusCode == HttpStatusCode.OK)

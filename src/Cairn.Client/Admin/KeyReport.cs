@@ -25,4 +25,7 @@ public sealed record KeyReport(string AccessKey, string User, bool IsEnabled, Da
 
     /// <summary>The size up to which the key may fill a bucket; null if it has no storage limit.</summary>
     public long? StoredBytes { get; init; }
+
+    /// <summary>True if the key exists only to sign a share link; null otherwise.</summary>
+    public bool? IsShareLink { get; init; }
 }

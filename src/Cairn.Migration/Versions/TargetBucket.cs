@@ -62,6 +62,37 @@ internal sealed class TargetBucket(SourceBucket original, S3Client client, Serve
         return new TargetVersion(key, id, modified, headers["etag"].Trim('"'), new(new VersionDetails(headers, tags)), isOwn ? mark : null);
     }
 
+    /// <summary>Reads a copy, and returns why that failed. Returns null if it did not.</summary>
+    /// <remarks>Each part has its own shard files, so its last byte shows whether these and the master key exist.</remarks>
+    public async Task<string?> FindReadProblemAsync(string key, SourceVersion copy, bool readsAll, CancellationToken cancellationToken)
+    {
+        List<string?> ranges = [];
+        long end = 0;
+        foreach (SourcePart part in readsAll ? [] : (await copy.ListPartsAsync(cancellationToken)).SkipLast(1))
+        {
+            end += part.Size;
+            ranges.Add(string.Create(CultureInfo.InvariantCulture, $"bytes={end - 1}-{end - 1}"));
+        }
+
+        try
+        {
+            foreach (string? range in ranges.Append(readsAll || copy.Size == 0 ? null : "bytes=-1"))
+            {
+                S3Request request = Listing.CreateRequest(HttpMethod.Get, key, copy.Id)
+                    .WithHeaders(range is null ? [] : [new("range", range)]);
+                using S3Object found = await client.OpenObjectAsync(request, cancellationToken);
+                await found.Content.CopyToAsync(Stream.Null, cancellationToken);
+            }
+
+            return null;
+        }
+        catch (Exception failure)
+            when (failure is IOException or S3Exception { Status: not (HttpStatusCode.Forbidden or HttpStatusCode.NotFound) })
+        {
+            return failure.Message;
+        }
+    }
+
     public Task PutMarkerAsync(VersionPlan plan, CancellationToken cancellationToken) => SendAsync(
         Listing.CreateRequest(HttpMethod.Delete, plan.Key, plan.Id)
             .WithHeaders([.. OriginOf(plan), new("x-minio-source-deletemarker", "true")]),

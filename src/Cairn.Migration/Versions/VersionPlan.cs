@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Cairn.Client.Copying;
 using Cairn.Migration.Sources;
 
 namespace Cairn.Migration.Versions;
@@ -8,6 +9,9 @@ namespace Cairn.Migration.Versions;
 internal sealed record VersionPlan(string Key, SourceVersion Source, string Id, DateTimeOffset Modified)
 {
     public bool IsNull => Id == SourceVersion.NullId;
+
+    /// <summary>What a listing shows of the copy. The date has whole seconds, because sources round the rest in different ways.</summary>
+    private VersionFacts Facts => new(DateTimeOffset.FromUnixTimeSeconds(Modified.ToUnixTimeSeconds()), Source.Size, Source.ETag);
 
     /// <summary>Plans the versions of a key, oldest first.</summary>
     /// <param name="key">The key in the source.</param>
@@ -33,8 +37,7 @@ internal sealed record VersionPlan(string Key, SourceVersion Source, string Id, 
     /// <summary>Whether the target's version with this ID is the same version, as far as a listing shows.</summary>
     public bool Matches(SourceVersion? copy) => copy is not null
         && copy.IsDeleteMarker == Source.IsDeleteMarker
-        && ((copy.IsDeleteMarker && !IsNull) || copy.Modified.ToUnixTimeSeconds() == Modified.ToUnixTimeSeconds())
-        && (copy.IsDeleteMarker || (copy.Size == Source.Size && copy.ETag == Source.ETag));
+        && ((copy.IsDeleteMarker && !IsNull) || Facts.IsSameWrite(new(copy.Modified, copy.Size, copy.ETag)));
 
     private static string DeriveId(string id) =>
         new Guid(SHA256.HashData(Encoding.UTF8.GetBytes(id)).AsSpan(0, 16), bigEndian: true).ToString();

@@ -107,11 +107,49 @@ internal sealed class VersionSync(TargetBucket target, VersionPlan plan, RunStat
                 + "Cairn's values were kept, because this migration did not write them.");
         }
 
+        if (await target.FindReadProblemAsync(plan.Key, listed, run.Options.ComparesContent, cancellationToken) is { } problem)
+        {
+            await RepairAsync(copy, wanted, problem, cancellationToken);
+            if (run.IsPreview)
+            {
+                return [];
+            }
+        }
+
         return run.Options.ComparesContent && !await HasSameContentAsync(listed, cancellationToken)
             ? throw new InvalidDataException(
                 run.Options.Explain(
                     "The content differs.", "Delete the version in Cairn and migrate again with --after-switch."))
             : [.. DescribeChanges(wanted, copy)];
+    }
+
+    /// <summary>Replaces a copy whose record has outlived its data.</summary>
+    private async Task RepairAsync(TargetVersion copy, VersionProperties wanted, string problem, CancellationToken cancellationToken)
+    {
+        if (!copy.IsUntouchedCopy || copy.Properties.IsProtected || !run.Options.Deletes)
+        {
+            throw new InvalidDataException(run.Options.Explain(
+                $"Cairn lists this version, but cannot read it ({problem}).",
+                "To copy it again, delete it in Cairn and migrate again with --after-switch."));
+        }
+
+        if (!run.IsPreview)
+        {
+            // A drive or a master key may still return, so the copy goes only if the source can replace it.
+            await using (Stream content = await plan.Source.OpenAsync(cancellationToken))
+            {
+                await content.CopyToAsync(Stream.Null, cancellationToken);
+            }
+
+            await target.DeleteAsync(copy, cancellationToken);
+            if (!await TryWriteAsync(wanted, listed: null, cancellationToken))
+            {
+                throw new InvalidDataException(Conflict);
+            }
+        }
+
+        run.CountChange(sum => sum with { UpdatedVersions = sum.UpdatedVersions + 1 });
+        run.AddVersionChange($"{target.Name}/{plan.Key}", plan.Source.Id, $"copies this version again, as it is unreadable ({problem})");
     }
 
     private async Task<TargetVersion> ReadCopyAsync(CancellationToken cancellationToken) =>

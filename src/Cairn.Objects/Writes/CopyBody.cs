@@ -57,8 +57,11 @@ internal sealed class CopyBody(
         ObjectChecksum? copied = _hash is null
             ? null
             : new ObjectChecksum(checksum!.Value, ChecksumType.FullObject, _hash.Finish());
+
+        // The ETag that another store gave a version need not be the MD5 of its bytes.
+        bool hasDigest = record.ETag.PartCount == 0 && record.Fields.Origin is null;
         bool isWhole = _size == record.Size
-            && (record.ETag.PartCount > 0 || (encryption?.ETagOf(md5) ?? ETag.Of(md5, partCount: 0)) == record.ETag);
+            && (!hasDigest || (encryption?.ETagOf(md5) ?? ETag.Of(md5, partCount: 0)) == record.ETag);
         return isWhole
             ? ValueTask.FromResult(new BodyDigest(md5, copied))
             : throw new DataUnavailableException("The source's data does not match its size and MD5.");

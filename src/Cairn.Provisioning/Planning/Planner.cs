@@ -43,9 +43,9 @@ internal sealed class Planner(StoreConnection store, Declaration declaration, bo
 
         foreach (ItemKind kind in declaration.Sections.Where(IsPruned).Reverse())
         {
-            foreach ((string name, JsonObject values) in await _identities.ListAsync(kind, cancellationToken))
+            foreach ((string name, _) in await _identities.ListDeclarableAsync(kind, cancellationToken))
             {
-                if (!IsDeclared(kind, name) && !StoredIdentities.IsBuiltIn(values))
+                if (!IsDeclared(kind, name))
                 {
                     changes.Add(await PlanRemovalAsync(kind, name, cancellationToken));
                 }

@@ -22,8 +22,7 @@ internal static class StoreExport
         foreach (ItemKind kind in ItemKind.Sections.Where(kind => kind != ItemKind.Bucket))
         {
             root[kind.Section] = new JsonObject(
-                from item in await identities.ListAsync(kind, cancellationToken)
-                where !StoredIdentities.IsBuiltIn(item.Value)
+                from item in await identities.ListDeclarableAsync(kind, cancellationToken)
                 select KeyValuePair.Create<string, JsonNode?>(item.Key, item.Value["document"]?.DeepClone() ?? WithoutNulls(item.Value)));
         }
 

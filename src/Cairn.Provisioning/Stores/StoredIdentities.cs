@@ -10,6 +10,7 @@ namespace Cairn.Provisioning.Stores;
 internal sealed class StoredIdentities(AdminClient admin)
 {
     private readonly Dictionary<ItemKind, Dictionary<string, JsonObject>> _known = [];
+    private readonly HashSet<string> _shareLinks = [];
 
     /// <summary>A built-in policy is listed without its document, because it can be neither changed nor removed.</summary>
     public static bool IsBuiltIn(JsonObject values) => values.Count == 0;
@@ -23,13 +24,26 @@ internal sealed class StoredIdentities(AdminClient admin)
         {
             items = kind == ItemKind.User ? (await admin.ListUsersAsync(cancellationToken)).ToDictionary(user => user.Name, Describe)
                 : kind == ItemKind.Group ? (await admin.ListGroupsAsync(cancellationToken)).ToDictionary(group => group.Name, Describe)
-                : kind == ItemKind.Key ? (await admin.ListKeysAsync(cancellationToken)).ToDictionary(key => key.AccessKey, Describe)
+                : kind == ItemKind.Key ? await ListKeysAsync(cancellationToken)
                 : kind == ItemKind.Role ? await ListRolesAsync(cancellationToken)
                 : await ListPoliciesAsync(cancellationToken);
             _known[kind] = items;
         }
 
         return items;
+    }
+
+    /// <summary>Lists the items that a complete declaration has. It has neither built-in policies nor the keys of share links.</summary>
+    public async Task<IEnumerable<KeyValuePair<string, JsonObject>>> ListDeclarableAsync(
+        ItemKind kind, CancellationToken cancellationToken) =>
+        (await ListAsync(kind, cancellationToken))
+            .Where(item => !IsBuiltIn(item.Value) && !(kind == ItemKind.Key && _shareLinks.Contains(item.Key)));
+
+    private async Task<Dictionary<string, JsonObject>> ListKeysAsync(CancellationToken cancellationToken)
+    {
+        KeyReport[] keys = await admin.ListKeysAsync(cancellationToken);
+        _shareLinks.UnionWith(keys.Where(key => key.IsShareLink == true).Select(key => key.AccessKey));
+        return keys.ToDictionary(key => key.AccessKey, Describe);
     }
 
     private async Task<Dictionary<string, JsonObject>> ListPoliciesAsync(CancellationToken cancellationToken)

@@ -83,6 +83,11 @@ internal static class ObjectHeaders
         // CopyObject reveals as much about the tags by failing.
         bool hasHiddenTags = description.Tags.Count > 0 && !MaySeeTags(call, description);
         call.Response.Headers["x-cairn-has-hidden-tags"] = hasHiddenTags ? "true" : "false";
+        if (description.Origin is not null)
+        {
+            call.Response.Headers["x-cairn-has-foreign-etag"] = "true";
+        }
+
         if (description.Encryption?.Context is { Length: > 0 } context)
         {
             call.Response.Headers[EncryptionHeaders.Context] = context;

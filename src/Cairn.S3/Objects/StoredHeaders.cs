@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Text;
 using Cairn.Delivery.Replication;
 using Cairn.Http;
@@ -107,7 +108,7 @@ internal static class StoredHeaders
             bool isMark = name == ReplicaMark.Header && value.Length <= ReplicaMark.MaxLength;
             if (name.StartsWith(HeaderText.UserPrefix, StringComparison.Ordinal) && !isMark)
             {
-                userBytes += name.Length - HeaderText.UserPrefix.Length + Encoding.UTF8.GetByteCount(value);
+                userBytes += name.Length - HeaderText.UserPrefix.Length + CountValueBytes(value);
             }
         }
 
@@ -117,6 +118,13 @@ internal static class StoredHeaders
                 .With("Size", userBytes.ToString(System.Globalization.CultureInfo.InvariantCulture))
                 .With("MaxSizeAllowed", MaxUserBytes.ToString(System.Globalization.CultureInfo.InvariantCulture));
     }
+
+    /// <summary>A value that is not ASCII is returned as a longer encoded word (RFC 2047), which a copy must be able to send.</summary>
+    private static int CountValueBytes(string value) =>
+        value.StartsWith("=?UTF-8?B?", StringComparison.Ordinal) && value.Length > 12 && value.EndsWith("?=", StringComparison.Ordinal)
+        && Base64.IsValid(value.AsSpan()[10..^2], out int decodedBytes) && value.Length - 12 == (decodedBytes + 2) / 3 * 4
+            ? decodedBytes
+            : Encoding.UTF8.GetByteCount(value);
 
     private static bool LeadsSomewhere(string location) =>
         location.StartsWith('/')

@@ -26,6 +26,11 @@ internal static class ListObjectsV2
             ?? PageLimit.TryParse(call.Query.Find("max-keys"), "max-keys", out limit);
         // An empty token is what some clients send with the first request.
         error ??= string.IsNullOrEmpty(token) ? null : ContinuationToken.TryParse(token, out after, out isInsidePrefix);
+        if (error is null && call.Header("x-cairn-for-copy") is not null && call.Signature.Signer is not null)
+        {
+            error = await HistoryHeaders.WriteAsync(call);
+        }
+
         if (error is not null)
         {
             return error;

@@ -109,6 +109,18 @@ public sealed class ProvisioningTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_share_link_is_neither_exported_nor_pruned()
+    {
+        await ApplyAsync(Everything);
+        string before = await _provisioner.ExportAsync(default);
+
+        await _admin.CreateShareAsync(new() { Bucket = "photos", Key = "samples/a.txt", Seconds = 600 }, default);
+
+        Assert.Equal(before, await _provisioner.ExportAsync(default));
+        Assert.Empty(await ApplyAsync(before, prunes: true));
+    }
+
+    [Fact]
     public async Task Only_the_stated_fields_change_and_only_pruning_removes_the_others()
     {
         await ApplyAsync(Everything);

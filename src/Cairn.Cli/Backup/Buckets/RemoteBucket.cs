@@ -31,6 +31,7 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
     private readonly PermissionProbe _holds = CreateProbe(bucket, "Legal holds", "s3:GetObjectLegalHold", tell);
     private readonly BucketSettingClient _settings = new(client, admin, bucket);
     private bool _hasObjectLock;
+    private int _foreignETagCount;
 
     public string Name => bucket;
 
@@ -92,6 +93,7 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
             VersionId = version.Id,
             RequiredETag = version.ETag.Trim('"'),
             Verification = Verifies ? Verification.ChecksumOrETag : Verification.None,
+            NoteForeignETag = () => NoteForeignETag(version.Key),
         };
         try
         {
@@ -227,6 +229,14 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         catch (Exception refused) when (refused is S3Exception or AdminException or InvalidDataException)
         {
             throw new RefusedException(refused.Message);
+        }
+    }
+
+    private void NoteForeignETag(string key)
+    {
+        if (Interlocked.Increment(ref _foreignETagCount) == 1)
+        {
+            tell($"Only the size is checked of objects whose ETag comes from another store and is no checksum, such as {bucket}/{key}.");
         }
     }
 

@@ -52,6 +52,10 @@ internal sealed class BucketTree : ITree
     /// <summary>Limits the parts that all downloads read at once.</summary>
     public SemaphoreSlim PartDownloads { get; }
 
+    /// <summary>Whether a server refuses to send an object that may well be intact.</summary>
+    public static bool IsWithheld(S3Exception refusal) => refusal.Code is "AccessDenied" or "InvalidObjectState"
+        || refusal is { Status: HttpStatusCode.Forbidden, RejectsCredentials: false };
+
     public string Describe(string name) => Url + name;
 
     /// <inheritdoc cref="ClosedInventories.TrySkip"/>
@@ -106,6 +110,28 @@ internal sealed class BucketTree : ITree
     public ValueTask<ContentReader> OpenForComparisonAsync(TreeEntry entry, CancellationToken cancellationToken) =>
         OpenAsync(entry, _options.VerifiesDownloads ? Verification.Checksum : Verification.None, cancellationToken);
 
+    public async Task<S3Checksum?> FindChecksumAsync(TreeEntry entry, CancellationToken cancellationToken)
+    {
+        ObjectSource source = new(Location.Client, Location.Bucket, Location.Prefix + entry.Name) { Verification = Verification.Checksum };
+        using S3Object head = await source.RequestWholeAsync(HttpMethod.Head, cancellationToken);
+        return S3Checksum.Find(head.FindHeader);
+    }
+
+    /// <summary>Reads an object to its end, and returns why that failed. An object that is withheld has no known problem.</summary>
+    public async Task<string?> FindReadProblemAsync(TreeEntry entry, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using ContentReader content = await OpenForComparisonAsync(entry, cancellationToken);
+            await content.CopyInOrderAsync(static (_, _) => { }, cancellationToken);
+            return null;
+        }
+        catch (Exception failure) when (failure is S3Exception or IOException or InvalidDataException)
+        {
+            return failure is S3Exception refusal && IsWithheld(refusal) ? null : failure.Message;
+        }
+    }
+
     public async ValueTask<ContentReader> OpenAsync(
         TreeEntry entry, Verification verification, CancellationToken cancellationToken)
     {
@@ -113,6 +139,7 @@ internal sealed class BucketTree : ITree
         {
             AllowsRanges = true,
             Verification = verification,
+            NoteForeignETag = _report.CountUnverified,
         };
         ObjectParts parts = await ObjectParts.OpenAsync(source, entry.Size, entry.ETag, cancellationToken);
         if (verification == Verification.ChecksumOrETag && !parts.Check.IsActive)

@@ -1,3 +1,4 @@
+using Cairn.Client.Copying;
 using Cairn.Client.S3;
 using Cairn.Primitives.Checksums;
 
@@ -28,7 +29,7 @@ internal sealed class ContentCheck : IDisposable
             Checksum = checksum;
             _verifier = new ChecksumVerifier(checksum, count);
         }
-        else if (first.Source.Verification == Verification.ChecksumOrETag && ETagDigest.CountParts(first.ETag) == count
+        else if (first.Source.Verification == Verification.ChecksumOrETag && VersionFacts.CountParts(first.ETag) == count
             && first.Response.FindHeader("x-amz-server-side-encryption") is null or "AES256"
             && first.Response.FindHeader("x-amz-server-side-encryption-customer-algorithm") is null)
         {
@@ -71,11 +72,18 @@ internal sealed class ContentCheck : IDisposable
                 + "use --no-verify to download it anyway");
         }
 
-        if (_hashes.Length > 0 && !ETagDigest.Matches(_first.ETag, _digests))
+        if (_hashes.Length == 0 || ETagDigest.Matches(_first.ETag, _digests))
+        {
+            return;
+        }
+
+        if (_first.Response.FindHeader("x-cairn-has-foreign-etag") != "true")
         {
             throw new DamagedContentException($"the content does not match its ETag {_first.ETag}; "
                 + "if the ETags of this server are not MD5 digests, use --no-verify");
         }
+
+        _first.Source.NoteForeignETag?.Invoke();
     }
 
     public void Dispose()
@@ -92,7 +100,7 @@ internal sealed class ContentCheck : IDisposable
             return true;
         }
 
-        if ((checksum.PartCount ?? ETagDigest.CountParts(eTag)) is { } uploadedParts)
+        if ((checksum.PartCount ?? VersionFacts.CountParts(eTag)) is { } uploadedParts)
         {
             return uploadedParts == count;
         }

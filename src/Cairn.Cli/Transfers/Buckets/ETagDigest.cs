@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Globalization;
 using System.Text;
 using Cairn.Client.S3;
 using Cairn.Primitives.Checksums;
@@ -14,26 +13,6 @@ namespace Cairn.Cli.Transfers.Buckets;
 internal static class ETagDigest
 {
     private const int HexLength = 2 * Md5.DigestSize;
-
-    private static readonly SearchValues<char> HexDigits = SearchValues.Create("0123456789abcdefABCDEF");
-
-    /// <returns>Null if the ETag has neither form, or is the row of zeros that some gateways return for every object.</returns>
-    public static int? CountParts(string eTag)
-    {
-        ReadOnlySpan<char> hex = eTag.AsSpan(0, Math.Min(eTag.Length, HexLength));
-        if (hex.Length < HexLength || hex.ContainsAnyExcept(HexDigits) || !hex.ContainsAnyExcept('0'))
-        {
-            return null;
-        }
-
-        return eTag.AsSpan(HexLength) switch
-        {
-            [] => 1,
-            ['-', .. var count] when int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out int parts)
-                && parts is > 0 and <= Transfer.MaxParts => parts,
-            _ => null,
-        };
-    }
 
     /// <summary>Whether the ETag belongs to parts with these concatenated digests.</summary>
     public static bool Matches(string eTag, byte[] digests)

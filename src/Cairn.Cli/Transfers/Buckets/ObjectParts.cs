@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using Cairn.Client.Copying;
 using Cairn.Client.S3;
 
 namespace Cairn.Cli.Transfers.Buckets;
@@ -80,7 +81,7 @@ internal sealed class ObjectParts : IDisposable
             return new ObjectParts(range, ranges, checksum with { IsComposite = false }) { AreRanges = true };
         }
 
-        int count = isFull ? 1 : checksum?.PartCount ?? ETagDigest.CountParts(eTag) ?? 1;
+        int count = isFull ? 1 : checksum?.PartCount ?? VersionFacts.CountParts(eTag) ?? 1;
         if (count is > 1 and <= Transfer.MaxParts && await TryOpenAsync(source, 1, cancellationToken) is { } part)
         {
             if (part.ETag == eTag && part.Length < part.ObjectSize

@@ -17,6 +17,9 @@ internal sealed record ObjectSource(S3Client Client, string Bucket, string Key)
 
     public Verification Verification { get; init; }
 
+    /// <summary>Called if the content cannot be verified, because another store gave the object an ETag that is not its digest.</summary>
+    public Action? NoteForeignETag { get; init; }
+
     /// <summary>
     /// Sends a GET or a HEAD for the whole object, and asks for its checksum if that is to be verified.
     /// </summary>

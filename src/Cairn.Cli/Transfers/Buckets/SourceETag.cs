@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using Cairn.Cli.Remote;
 using Cairn.Client.S3;
@@ -20,6 +21,23 @@ internal static class SourceETag
         if (metadataBytes <= MaxMetadataBytes)
         {
             headers[MetadataPrefix + Name] = eTag;
+        }
+    }
+
+    /// <summary>Whether an object has the entry, or so much metadata that a mirror would have left the entry out.</summary>
+    public static async Task<bool> MayBeMirroredAsync(S3Location target, TreeEntry copy, CancellationToken cancellationToken)
+    {
+        try
+        {
+            S3ObjectDescription? found =
+                await target.Client.DescribeObjectAsync(target.Bucket, target.Prefix + copy.Name, cancellationToken);
+            return found is { Metadata: var metadata } && (metadata.ContainsKey(Name)
+                || metadata.Sum(entry => Encoding.UTF8.GetByteCount(entry.Key + entry.Value)) > MaxMetadataBytes);
+        }
+        catch (S3Exception refusal) when (refusal.Status is HttpStatusCode.Forbidden or HttpStatusCode.BadRequest)
+        {
+            // Status 400 stands for SSE-C, which a mirror never writes.
+            return refusal.Status == HttpStatusCode.Forbidden;
         }
     }
 

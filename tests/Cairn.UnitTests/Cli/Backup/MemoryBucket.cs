@@ -36,6 +36,9 @@ internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IB
     /// <summary>Versions with these contents are listed and described, but cannot be downloaded.</summary>
     public HashSet<string> LostContents { get; } = [];
 
+    /// <summary>The ETag of all new versions, as behind some gateways. By default, it is the digest of the content.</summary>
+    public string? FixedETag { get; set; }
+
     /// <summary>Reading this key ends a run.</summary>
     public string? Failing { get; set; }
 
@@ -64,7 +67,7 @@ internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IB
             _entries.RemoveAll(entry => entry.Listed.Key == key && entry.Listed.Id == id);
             if (content is not null || id != "null")
             {
-                _entries.Add(new(new(key, id, Now, content is null, content?.Length ?? 0, content ?? ""), content, headers ?? []));
+                _entries.Add(new(new(key, id, Now, content is null, content?.Length ?? 0, ETagOf(content)), content, headers ?? []));
             }
 
             Note(content is not null ? "put" : id == "null" ? "remove" : "delete-marker", key, id);
@@ -73,7 +76,7 @@ internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IB
 
     /// <summary>Adds a version as another store hands it over: S3 shows its UUID, and the log an internal id.</summary>
     public void Replicate(string key, string content, Guid id) =>
-        _entries.Add(new(new(key, id.ToString(), Tick(), false, content.Length, content), content, []));
+        _entries.Add(new(new(key, id.ToString(), Tick(), false, content.Length, ETagOf(content)), content, []));
 
     /// <summary>Returns an action that puts the present objects back with their dates, as a restore of the store does.</summary>
     public Action TakeSnapshot()
@@ -137,7 +140,8 @@ internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IB
                 throw new TimeoutException();
             }
 
-            bool isRefused = Unreadable.Contains(version.Key) || (takeBlock is not null && LostContents.Contains(version.ETag));
+            bool isLost = LostContents.Any(content => ETagOf(content) == version.ETag);
+            bool isRefused = Unreadable.Contains(version.Key) || (takeBlock is not null && isLost);
             return isRefused ? throw new RefusedException("no key") : _entries.Find(one => one.Listed == version);
         });
         foreach (byte[] block in Encoding.ASCII.GetBytes(found?.Content ?? "").Chunk(40))
@@ -180,6 +184,8 @@ internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IB
         Do(() => Followers[follower] = position);
 
     public Task EndFollowingAsync(string follower, CancellationToken cancellationToken) => Do(() => Followers.TryRemove(follower, out _));
+
+    private string ETagOf(string? content) => content is null ? "" : FixedETag ?? S3Client.ComputeETag(Encoding.ASCII.GetBytes(content));
 
     // Like the store, it keeps no log while nobody follows.
     private void Note(string kind, string key, string id) => _log.AddRange(

@@ -7,6 +7,7 @@ using Cairn.Cli.Commands.Objects;
 using Cairn.Cli.Credentials;
 using Cairn.Cli.Transfers;
 using Cairn.Cli.Transfers.Buckets;
+using Cairn.Client.Copying;
 using Cairn.Client.S3;
 using Cairn.Primitives.Codecs;
 using Xunit;
@@ -113,7 +114,7 @@ public sealed class ObjectInputTests : IDisposable
             (string first, string second) = (Pick(), Pick());
             Assert.True(Record.Exception(() => Operand.Parse(first).Parent.Prefix) is null or UsageException, first);
             Assert.Null(AwsProfile.Parse("default", first + second, second).Keys);
-            Assert.Equal(first.Length == 0 ? 1 : null, ETagDigest.CountParts(new string('a', 32) + first));
+            Assert.Equal(first.Length == 0 ? 1 : null, VersionFacts.CountParts(new string('a', 32) + first));
             NameFilter filter = new([(Pick(), true), (first, false)]);
             Assert.False(filter.ExcludesAllBelow(second) && filter.Includes(second + Pick()), first);
             Assert.Equal(

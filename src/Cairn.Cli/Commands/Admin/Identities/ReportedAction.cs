@@ -10,6 +10,9 @@ internal static class ReportedAction
     private static readonly RevocationReport Unknown = new(
         [], [new("note", "unknown", "This node runs an earlier version, which does not report what still works.")]);
 
+    /// <summary>The JSON output of a change that does not concern access.</summary>
+    private static readonly RevocationReport None = new([], []);
+
     /// <param name="command">Gets the action, and the option --json.</param>
     /// <param name="name">For messages, such as "admin user remove".</param>
     /// <param name="action">Makes the change, and returns the first line of the output.</param>
@@ -27,6 +30,7 @@ internal static class ReportedAction
             RevocationReport report = Unknown;
             using AdminClient client = new(target) { Reported = received => report = received };
             string done = await action(parsed, client, cancellationToken);
+            report = client.HasAskedForReport ? report : None;
             IdentityOutput.Write(report, IdentityJson.Default.RevocationReport, parsed.GetValue(json), (_, output) =>
             {
                 output.WriteLine(done);
@@ -34,7 +38,7 @@ internal static class ReportedAction
                 {
                     Console.Error.WriteLine(Unknown.Remaining[0].Text);
                 }
-                else if (!mayOnlyGrant || report.Ended.Count > 0 || report.Remaining.Any(IsAboutAccess))
+                else if (client.HasAskedForReport && (!mayOnlyGrant || report.Ended.Count > 0 || report.Remaining.Any(IsAboutAccess)))
                 {
                     RevocationText.Write(report, output);
                 }
