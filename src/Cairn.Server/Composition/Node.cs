@@ -267,7 +267,7 @@ internal sealed class Node : IAsyncDisposable
         int maxTransfers = descriptors.CountTransfers(model.Topology.AsGiven.Count);
         MemoryBudget memory = SystemMemory.Apply(model.Memory, hasTables: model.Tables is not null, maxTransfers);
         ProcessLimits limits = new(descriptors, memory, TimeProvider.System, logger);
-        NodeClock clock = new(TimeProvider.System, model.Topology.IsDistributed, logger) { NeedsRecord = true };
+        NodeClock clock = new(model.MachineTime, model.Topology.IsDistributed, logger) { NeedsRecord = true };
         StoreEnvironment environment = new(clock, new SystemEntropy(), new ThreadPoolScheduler())
         {
             BackgroundShare = new ShareSetting(model.BackgroundShare),

@@ -188,6 +188,9 @@ internal sealed record ServerModel
     /// <summary>Null: this node serves no tables.</summary>
     public ServiceModel? Tables { get; init; }
 
+    /// <summary>The clocks of the machine. No setting changes them; tests replace them to make the time jump.</summary>
+    public TimeProvider MachineTime { get; init; } = TimeProvider.System;
+
     public required bool IsJsonLog { get; init; }
 
     public required LogLevel LogLevel { get; init; }

@@ -1,0 +1,47 @@
+using Cairn.FunctionalTests.Features.Model;
+using Xunit;
+
+namespace Cairn.FunctionalTests.Features;
+
+/// <summary>Expires objects and versions. It must spare what is locked, and what replication has not sent yet.</summary>
+internal sealed class LifecycleFeature : Feature
+{
+    /// <summary>No version is this old, even with a wrong clock, so the nightly pass never acts by itself. Every lock lasts longer.</summary>
+    private const int Days = 1000;
+
+    public override string[] Covers => ["s3 PutBucketLifecycleConfiguration", "job lifecycle", "job calendar"];
+
+    public override async Task<bool> StepAsync()
+    {
+        ModelStore store = Run.PickStore();
+        string prefix = Run.Pick("", "old/");
+        (bool expiresCurrent, bool expiresOlder) = Run.Pick((true, false), (false, true), (true, true));
+        string actions = (expiresCurrent ? $"<Expiration><Days>{Days}</Days></Expiration>" : "")
+            + (expiresOlder ? $"<NoncurrentVersionExpiration><NoncurrentDays>{Days}</NoncurrentDays></NoncurrentVersionExpiration>" : "");
+        Run.Log($"{store}: expire '{prefix}' {actions}");
+        await store.SetAsync(
+            "lifecycle",
+            $"<LifecycleConfiguration><Rule><Status>Enabled</Status><Filter><Prefix>{prefix}</Prefix></Filter>{actions}</Rule>"
+            + "</LifecycleConfiguration>");
+        await store.Node.Parts.Store.Jobs.ApplyLifecycleAsync(DateTimeOffset.UtcNow.AddDays(2 * Days), default);
+
+        BucketView before = store.View;
+        SeenVersion[] owed = Array.FindAll(before.Versions, store.Outbox.Owes);
+        Permit older = new()
+        {
+            Origin = ChangeOrigin.Lifecycle,
+            MayRemove = removed => Matches(removed.Key)
+                && (removed.IsMarker || (expiresOlder && (expiresCurrent || removed != before.FindCurrent(removed.Key)))),
+        };
+        Difference difference = await store.ExpectAsync(older.WithDeletes(before, key => expiresCurrent && Matches(key)));
+        Assert.All(difference.Removed, removed => Assert.False(owed.Contains(removed), $"{removed} has expired before it was replicated."));
+        if (expiresCurrent && store.Outbox.Arn is null)
+        {
+            Assert.DoesNotContain(store.View.CurrentObjects, current => Matches(current.Key));
+        }
+
+        return difference.Keys.Length > 0 || owed.Length > 0;
+
+        bool Matches(string key) => key.StartsWith(prefix, StringComparison.Ordinal);
+    }
+}
