@@ -212,7 +212,7 @@ public sealed class RestoredTableTests
             Assert.Equal(_bucket.Keys(StoreKeys.Tables), _copy.Keys(StoreKeys.Tables));
 
             TableException refusal = await Assert.ThrowsAsync<TableException>(
-                () => session.ExecuteAsync(new("DELETE FROM t", TableAccess.Full), default));
+                () => session.ExecuteAsync(new("DELETE FROM t", TableAccess.Full), TestContext.Current.CancellationToken));
             Assert.Equal(SqlCondition.SerializationFailure, refusal.Condition);
             await session.EndAsync();
             session.PinsTables = true;

@@ -86,10 +86,10 @@ internal sealed partial class BucketBackupFeature : Feature
         Assert.False(isLifted, "The restore has lifted the default retention.");
 
         BucketView before = target.View with { Versioning = hasSettings ? "" : target.View.Versioning };
-        await target.ExpectAsync(Copies.Permit(saved, before, removes) with { MayChangeSettings = hasSettings });
+        await target.ExpectAsync(CopyModel.Permit(saved, before, removes) with { MayChangeSettings = hasSettings });
         if (isSuccess)
         {
-            Copies.Check(saved, target.View, removes, (copy, original) => copy.IsCopyOf(original) && !copy.IsLost);
+            CopyModel.Check(saved, target.View, removes, (copy, original) => copy.IsCopyOf(original) && !copy.IsLost);
         }
 
         return true;

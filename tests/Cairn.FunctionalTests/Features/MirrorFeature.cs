@@ -12,12 +12,12 @@ internal sealed class MirrorFeature : Feature
         string[] flags = Run.Chance(50) ? ["--remove", "--allow-empty-source"] : [];
         (bool isSuccess, _) = await Commands.RunAsync(
             Run,
-            Copies.MayFail(Home.View, Far.View),
+            CopyModel.MayFail(Home.View, Far.View),
             ["mirror", FeatureRun.Bucket, Far.Address + FeatureRun.Bucket, .. flags, .. Commands.Connect(Home)]);
-        await Far.ExpectAsync(Copies.Permit(Home.View, Far.View, deletes: flags.Length > 0));
+        await Far.ExpectAsync(CopyModel.Permit(Home.View, Far.View, deletes: flags.Length > 0));
         if (isSuccess)
         {
-            Copies.Check(Home.View, Far.View, deletes: flags.Length > 0, (copy, original) => copy.Write == original.Write);
+            CopyModel.Check(Home.View, Far.View, deletes: flags.Length > 0, (copy, original) => copy.Write == original.Write);
         }
 
         return true;

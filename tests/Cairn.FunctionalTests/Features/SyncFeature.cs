@@ -15,11 +15,11 @@ internal sealed class SyncFeature : Feature
         bool comparesContent = Run.Chance(50);
         string[] flags = [.. deletes ? ["--delete", "--allow-empty-source"] : (string[])[], comparesContent ? "--checksum" : "--no-verify"];
         (bool isSuccess, _) = await Commands.RunAsync(
-            Run, Copies.MayFail(source.View, target.View), ["sync", Locate(source), Locate(target), "-q", .. flags, .. Commands.Connect(Home)]);
-        await target.ExpectAsync(Copies.Permit(source.View, target.View, deletes));
+            Run, CopyModel.MayFail(source.View, target.View), ["sync", Locate(source), Locate(target), "-q", .. flags, .. Commands.Connect(Home)]);
+        await target.ExpectAsync(CopyModel.Permit(source.View, target.View, deletes));
         if (isSuccess)
         {
-            Copies.Check(source.View, target.View, deletes, (copy, original) => comparesContent
+            CopyModel.Check(source.View, target.View, deletes, (copy, original) => comparesContent
                 ? copy.Write == original.Write && !copy.IsLost
                 : copy.Write == original.Write || (copy.Listed.Size == original.Listed.Size && SeemsUpToDate(copy, original)));
         }

@@ -95,7 +95,7 @@ public sealed class InventoryFileTests(InventoryNode node) : IClassFixture<Inven
             new(new(client, Tables, Folder), new(node.Client, copy, ""), new(), TextWriter.Null);
 
         Assert.Empty(await mirror.CompareAsync(default));
-        Assert.Empty(await mirror.ApplyAsync([Folder + "file"], default));
+        Assert.Empty(await mirror.ApplyAsync([Folder + "file"], areLogged: true, default));
         Assert.Empty(await saved.ListAsync(Folder, isFewWanted: true, default).ToArrayAsync());
         Assert.Single(await ofRoot.ListAsync(Folder, isFewWanted: true, default).ToArrayAsync());
         Assert.Contains("inventories", Assert.Single(warnings), StringComparison.Ordinal);

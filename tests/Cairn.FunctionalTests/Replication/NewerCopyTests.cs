@@ -1,4 +1,3 @@
-using Cairn.Backup;
 using Cairn.Backup.Files;
 using Cairn.Backup.Format;
 using Cairn.Client.Admin;

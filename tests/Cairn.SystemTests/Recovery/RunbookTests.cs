@@ -1,5 +1,6 @@
 using Amazon.S3;
 using Amazon.S3.Model;
+using Cairn.SystemTests.Clients;
 using Cairn.SystemTests.Faults;
 using Cairn.SystemTests.Harness;
 

@@ -6,7 +6,6 @@ using Cairn.Cli;
 using Cairn.Cli.Commands.Objects;
 using Cairn.Cli.Credentials;
 using Cairn.Cli.Transfers;
-using Cairn.Cli.Transfers.Buckets;
 using Cairn.Client.Copying;
 using Cairn.Client.S3;
 using Cairn.Primitives.Codecs;

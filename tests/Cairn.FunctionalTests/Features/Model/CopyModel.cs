@@ -3,7 +3,7 @@ using Xunit;
 namespace Cairn.FunctionalTests.Features.Model;
 
 /// <summary>The model of a command that gives a bucket the current objects of another bucket or of a backup.</summary>
-internal static class Copies
+internal static class CopyModel
 {
     /// <summary>Whether the manual gives a command a reason to fail: a quota, or an object that it cannot read.</summary>
     public static bool MayFail(BucketView source, BucketView target) =>
