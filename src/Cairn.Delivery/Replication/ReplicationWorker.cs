@@ -364,7 +364,8 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         try
         {
             return change.IsAmendment
-                && (await store.DescribeAsync(target.Bucket, change.Key, change.Version, stopping)).Value?.WrittenBeforeRewrite < change.Time;
+                && (await store.DescribeAsync(target.Bucket, change.Key, change.Version, stopping))
+                    .Value?.WrittenBeforeRewrite < change.Time;
         }
         catch (Exception failure) when (ReplicaSender.IsAboutKey(failure))
         {

@@ -16,7 +16,8 @@ internal sealed class TableView
     {
     }
 
-    public TableView(TableState state, IReadOnlyList<LogEntry> listed, IReadOnlyList<LogEntry> leftovers, Predicate<LogEntry> wasListedBefore)
+    public TableView(
+        TableState state, IReadOnlyList<LogEntry> listed, IReadOnlyList<LogEntry> leftovers, Predicate<LogEntry> wasListedBefore)
     {
         State = state;
         Listed = listed;

@@ -88,7 +88,8 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
     public Task<string?> PutAsync(string key, ReadOnlyMemory<byte> content, PutCondition condition, CancellationToken cancellationToken)
     {
         ArraySegment<byte> bytes = MemoryMarshal.TryGetArray(content, out ArraySegment<byte> same) ? same : content.ToArray();
-        return PutAsync(key, new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count), condition, QuotaScope.Includes(key), cancellationToken);
+        MemoryStream stream = new(bytes.Array!, bytes.Offset, bytes.Count);
+        return PutAsync(key, stream, condition, QuotaScope.Includes(key), cancellationToken);
     }
 
     public Task UploadAsync(string key, Stream content, CancellationToken cancellationToken) =>

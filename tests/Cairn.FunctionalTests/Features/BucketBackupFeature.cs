@@ -82,7 +82,8 @@ internal sealed partial class BucketBackupFeature : Feature
         };
         relay.Open();
         bool mayFail = (target.View.IsFull && !hasSettings) || saved.CurrentObjects.Any(current => !current.CanBeCopied);
-        (bool isSuccess, _) = await RunAsync("restore", mayFail, ["--apply", .. Select(point), .. flags, .. Commands.Connect(target, relay.Address)]);
+        (bool isSuccess, _) =
+            await RunAsync("restore", mayFail, ["--apply", .. Select(point), .. flags, .. Commands.Connect(target, relay.Address)]);
         Assert.False(isLifted, "The restore has lifted the default retention.");
 
         BucketView before = target.View with { Versioning = hasSettings ? "" : target.View.Versioning };
@@ -112,6 +113,7 @@ internal sealed partial class BucketBackupFeature : Feature
                 $"The backup of {saved} has restored {restored}.");
         }
 
-        static object Describe(SeenVersion version) => (version.Write, version.Tags, version.Encryption, version.RetainUntil, version.IsHeld);
+        static object Describe(SeenVersion version) =>
+            (version.Write, version.Tags, version.Encryption, version.RetainUntil, version.IsHeld);
     }
 }

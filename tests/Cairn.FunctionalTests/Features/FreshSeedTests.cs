@@ -18,6 +18,7 @@ public sealed class FreshSeedTests
         int count = int.Parse(Environment.GetEnvironmentVariable("CAIRN_FEATURE_SEEDS") ?? $"{DefaultSeeds}", CultureInfo.InvariantCulture);
         FeatureSweep sweep = new();
         await sweep.RunAsync(Enumerable.Range(0, count).Select(index => FreshSeeds.First + (ulong)index));
-        Assert.True(count < DefaultSeeds || sweep.MissingPairs.Length == 0, $"No seed has covered {string.Join(", ", sweep.MissingPairs)}.");
+        Assert.True(
+            count < DefaultSeeds || sweep.MissingPairs.Length == 0, $"No seed has covered {string.Join(", ", sweep.MissingPairs)}.");
     }
 }

@@ -6,7 +6,7 @@ namespace Cairn.FunctionalTests.Features;
 /// <summary>Expires objects and versions. It must spare what is locked, and what replication has not sent yet.</summary>
 internal sealed class LifecycleFeature : Feature
 {
-    /// <summary>No version is this old, even with a wrong clock, so the nightly pass never acts by itself. Every lock lasts longer.</summary>
+    /// <summary>No version is this old, even with a wrong clock, so the nightly pass never acts. Every lock lasts longer.</summary>
     private const int Days = 1000;
 
     public override string[] Covers => ["s3 PutBucketLifecycleConfiguration", "job lifecycle", "job calendar"];

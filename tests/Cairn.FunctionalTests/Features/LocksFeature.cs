@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Cairn.FunctionalTests.Features;
 
-/// <summary>Sets retentions, legal holds and a default retention. <see cref="Difference"/> checks after every step that they hold.</summary>
+/// <summary>Sets retentions, legal holds and a default retention. <see cref="Difference"/> checks that they hold.</summary>
 internal sealed class LocksFeature : Feature
 {
     public override string[] Covers => ["s3 PutObjectLockConfiguration", "s3 PutObjectRetention", "s3 PutObjectLegalHold"];

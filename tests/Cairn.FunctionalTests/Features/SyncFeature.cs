@@ -15,7 +15,9 @@ internal sealed class SyncFeature : Feature
         bool comparesContent = Run.Chance(50);
         string[] flags = [.. deletes ? ["--delete", "--allow-empty-source"] : (string[])[], comparesContent ? "--checksum" : "--no-verify"];
         (bool isSuccess, _) = await Commands.RunAsync(
-            Run, CopyModel.MayFail(source.View, target.View), ["sync", Locate(source), Locate(target), "-q", .. flags, .. Commands.Connect(Home)]);
+            Run,
+            CopyModel.MayFail(source.View, target.View),
+            ["sync", Locate(source), Locate(target), "-q", .. flags, .. Commands.Connect(Home)]);
         await target.ExpectAsync(CopyModel.Permit(source.View, target.View, deletes));
         if (isSuccess)
         {

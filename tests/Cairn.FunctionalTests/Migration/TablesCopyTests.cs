@@ -27,7 +27,7 @@ using Xunit;
 namespace Cairn.FunctionalTests.Migration;
 
 /// <summary>Copies a tables bucket whose table is flushed between a listing and the read of its root.</summary>
-/// <remarks>The table lives in memory, and each of its changes is published to the source. ConsistentCopyTests tries more moments.</remarks>
+/// <remarks>The table lives in memory, and each change is published to the source. ConsistentCopyTests tries more moments.</remarks>
 public sealed class TablesCopyTests(S3Server server, OldStore old) : IClassFixture<OldStore>, IAsyncLifetime, IMigrationObserver
 {
     private readonly string _bucket = $"lake-{Guid.NewGuid():N}";

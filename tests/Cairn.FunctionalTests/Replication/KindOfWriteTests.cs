@@ -29,7 +29,8 @@ public sealed class KindOfWriteTests
         await PutAsync(pair.Target, "edited", "final", Encrypted, new(ReplicaHeaders.Mark, await ReadMarkAsync("edited")));
         await raw.PutAsync("/files/old-rule", "final", encrypted, (ReplicaHeaders.Mark, await ReadMarkAsync("old-rule")));
         await raw.PutAsync(
-            "/files/other-client", "final", encrypted, (ReplicaHeaders.Mark, await ReadMarkAsync("other-client")), ("user-agent", "editor"));
+            "/files/other-client", "final", encrypted,
+            (ReplicaHeaders.Mark, await ReadMarkAsync("other-client")), ("user-agent", "editor"));
         await pair.Target.Client.CopyObjectAsync((Bucket, "copied"), (Bucket, "copied"), [Encrypted], Token);
 
         await WaitForAsync(pair.Source, "copied=draft edited=final old-rule=draft other-client=final untouched=draft");

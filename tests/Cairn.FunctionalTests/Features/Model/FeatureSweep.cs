@@ -34,7 +34,8 @@ internal sealed class FeatureSweep
         [
             $"{_passed.Count} seeds passed in {clock.Elapsed.TotalSeconds:F0} seconds, and covered {pairs - MissingPairs.Length} "
             + $"of {pairs} pairs of features. The seeds of each pair, with + for more than nine:",
-            .. _names.Select((first, index) => $"{first,20} {string.Join(' ', _names.Take(index + 1).Select(other => Show(first, other)))}"),
+            .. _names.Select((first, index) =>
+                $"{first,20} {string.Join(' ', _names.Take(index + 1).Select(other => Show(first, other)))}"),
         ]));
         Assert.True(_failures.IsEmpty, string.Join("\n\n", _failures));
     }
@@ -44,7 +45,8 @@ internal sealed class FeatureSweep
         await using FeatureRun run = new(seed);
         if (await Record.ExceptionAsync(run.RunAsync) is { } failure)
         {
-            _failures.Enqueue($"Seed {seed} fails: {failure.Message}\n{run.Describe()}\nhome {run.Home.View}\nfar {run.Far.View}\n{failure}");
+            _failures.Enqueue(
+                $"Seed {seed} fails: {failure.Message}\n{run.Describe()}\nhome {run.Home.View}\nfar {run.Far.View}\n{failure}");
             return;
         }
 

@@ -28,7 +28,7 @@ internal sealed class Relay : IAsyncDisposable
 
     public void Open() => _opened.TrySetResult();
 
-    /// <summary>Holds reads back until the relay opens. Writes fail instead, so that none arrives long after its sender has looked.</summary>
+    /// <summary>Holds reads back until the relay opens. Writes fail instead, so that none arrives long after it was sent.</summary>
     public void Close() => _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public async ValueTask DisposeAsync()
