@@ -15,6 +15,9 @@ public static class ReplicaHeaders
     /// <summary>The kind that this client adds to all other requests with the mark.</summary>
     public const string Copy = "copy";
 
+    /// <summary>Makes the GET of a range fail if Cairn lists the version as lost, even if that range can be read.</summary>
+    public const string Probe = "x-cairn-probe";
+
     internal static bool LacksKind(List<KeyValuePair<string, string>> headers) =>
         headers.Exists(static header => header.Key.Equals(Mark, StringComparison.OrdinalIgnoreCase))
         && !headers.Exists(static header => header.Key == Kind);

@@ -14,11 +14,15 @@ public sealed record KeyChange(string Key, string[] Versions, bool HasRemoval)
 
     public KeyPurpose Purpose { get; init; }
 
+    /// <summary>A comparison of the buckets has named the key, so a copy that seems complete must also be readable.</summary>
+    public bool IsListed { get; init; }
+
     /// <summary>One change for all of a key.</summary>
     public static KeyChange Merge(IReadOnlyList<KeyChange> changes) => changes[^1] with
     {
         Versions = [.. changes.SelectMany(change => change.Versions).Distinct()],
         HasRemoval = changes.Any(change => change.HasRemoval),
+        IsListed = changes.Any(change => change.IsListed),
         RemovedAt = changes.Max(change => change.RemovedAt),
     };
 }

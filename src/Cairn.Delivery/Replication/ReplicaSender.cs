@@ -277,7 +277,8 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         var mark = ReplicaMark.Of(target, rule, version);
         TargetObject copy = await AskAsync(attempt, rule.KeyAtTarget(version.Key), cancellationToken);
         ReplicaMark? held = copy.OwnMark;
-        if (held?.Id == mark.Id && copy.Found!.Length == version.Size && copy.IsWhole)
+        if (held?.Id == mark.Id && copy.Found!.Length == version.Size && copy.IsWhole
+            && (!attempt.Change.IsListed || version.Size == 0 || await IsReadableAsync(rule.KeyAtTarget(version.Key), cancellationToken)))
         {
             await CheckEncryptionAsync(rule, version, cancellationToken);
             outcome.Arrived.Add(mark.Id);
@@ -307,6 +308,25 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
             outcome.Arrived.Add(mark.Id);
             outcome.SentVersions++;
             outcome.SentBytes += version.Size;
+        }
+    }
+
+    /// <summary>Reads the last byte of a copy, because its record can outlive its data.</summary>
+    private async Task<bool> IsReadableAsync(string key, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = StartTimeout(cancellationToken);
+        S3Request request = new S3Request(HttpMethod.Get, target.TargetBucket, key)
+            .WithHeaders([new("range", "bytes=-1"), new(ReplicaHeaders.Probe, "true")]);
+        try
+        {
+            using S3Object read = await client.OpenObjectAsync(request, limit.Token);
+            await read.Content.ReadExactlyAsync(new byte[1], limit.Token);
+            return true;
+        }
+        catch (S3Exception refusal) when (refusal.Code != "SlowDown")
+        {
+            // Other refusals say nothing about the data. For example, a copy in an archive class cannot be read.
+            return refusal.Status is not (HttpStatusCode.InternalServerError or HttpStatusCode.ServiceUnavailable);
         }
     }
 

@@ -427,7 +427,8 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         _checkAfter = next;
     }
 
-    private KeyChange AsListed(KeyChange change) => _state.Overwrites ? change with { Purpose = KeyPurpose.Overwrite } : change;
+    private KeyChange AsListed(KeyChange change) =>
+        change with { IsListed = true, Purpose = _state.Overwrites ? KeyPurpose.Overwrite : change.Purpose };
 
     private void Enqueue(IEnumerable<KeyChange> changes, DateTimeOffset? since, Action finish) =>
         _queue.Add([.. changes.GroupBy(change => change.Key).Select(key => KeyChange.Merge([.. key]))], since, finish);

@@ -79,7 +79,7 @@ internal sealed class TargetBucket(SourceBucket original, S3Client client, Serve
             foreach (string? range in ranges.Append(readsAll || copy.Size == 0 ? null : "bytes=-1"))
             {
                 S3Request request = Listing.CreateRequest(HttpMethod.Get, key, copy.Id)
-                    .WithHeaders(range is null ? [] : [new("range", range)]);
+                    .WithHeaders(range is null ? [] : [new("range", range), new(ReplicaHeaders.Probe, "true")]);
                 using S3Object found = await client.OpenObjectAsync(request, cancellationToken);
                 await found.Content.CopyToAsync(Stream.Null, cancellationToken);
             }

@@ -61,6 +61,10 @@ public sealed class LostVersions
         return names;
     }
 
+    /// <summary>Returns whether a version is in the list, without examining it.</summary>
+    public ValueTask<bool> IsListedAsync(BucketDescription bucket, ObjectDescription version, CancellationToken cancellationToken) =>
+        _engine.Losses.HasAsync(LossJournal.Unreadable, RegisterNames.OfObject(bucket.Id, version.Key), version.Version, cancellationToken);
+
     /// <summary>Describes the ranges of records that this node's drives have lost, and that no other drive can restore.</summary>
     public async Task<IReadOnlyList<string>> DescribeRangesAsync() => await _ranges.DescribeAsync();
 

@@ -1,6 +1,8 @@
 using Cairn.Http.Bodies;
+using Cairn.Client.S3;
 using Cairn.Http.Errors;
 using Cairn.Objects;
+using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.S3.Objects;
@@ -34,6 +36,7 @@ internal static class GetObject
         if (error is null)
         {
             await ReplicationStatus.WriteAsync(call, reader.Description);
+            error = call.Header(ReplicaHeaders.Probe) is null ? null : await FindLossAsync(call, reader.Description);
         }
 
         if (range.Length > EarlyStartBytes)
@@ -46,6 +49,12 @@ internal static class GetObject
             ? S3Error.ClientDisconnected
             : error;
     }
+
+    private static async Task<S3Error?> FindLossAsync(S3Call call, ObjectDescription version) =>
+        (await call.Store.GetBucketAsync(call.BucketRef, call.Cancellation)).Value is { } bucket
+        && await call.Store.Lost.IsListedAsync(bucket, version, call.Cancellation)
+            ? throw new DataUnavailableException("The version is listed as lost.")
+            : null;
 
     // Kestrel copies every byte that is written before the response starts. Starting any earlier would rule out an error status.
     private static void StartEarly(ObjectReader reader, HttpResponse response) => reader.WhenStreaming(() => response.StartAsync());

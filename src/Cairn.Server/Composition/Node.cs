@@ -413,7 +413,12 @@ internal sealed class Node : IAsyncDisposable
     {
         if (model.ClosedReason is null)
         {
-            formation.Store.Jobs.StartLifecycle(LifecycleDocument.CreateParts(formation.Store) with { Day = model.S3.LifecycleDay });
+            formation.Store.Jobs.StartLifecycle(
+                LifecycleDocument.CreateParts(formation.Store) with
+                {
+                    Day = model.S3.LifecycleDay,
+                    IsScheduled = model.SchedulesLifecycle,
+                });
         }
     }
 

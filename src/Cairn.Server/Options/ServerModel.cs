@@ -191,6 +191,9 @@ internal sealed record ServerModel
     /// <summary>The clocks of the machine. No setting changes them; tests replace them to make the time jump.</summary>
     public TimeProvider MachineTime { get; init; } = TimeProvider.System;
 
+    /// <summary>No setting changes it; tests turn it off to choose the moments at which the rules apply.</summary>
+    public bool SchedulesLifecycle { get; init; } = true;
+
     public required bool IsJsonLog { get; init; }
 
     public required LogLevel LogLevel { get; init; }

@@ -1,4 +1,6 @@
+using Cairn.FunctionalTests.Damage;
 using Cairn.FunctionalTests.Features.Model;
+using Cairn.Objects.Lifecycle;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Features;
@@ -6,8 +8,10 @@ namespace Cairn.FunctionalTests.Features;
 /// <summary>Expires objects and versions. It must spare what is locked, and what replication has not sent yet.</summary>
 internal sealed class LifecycleFeature : Feature
 {
-    /// <summary>No version is this old, even with a wrong clock, so the nightly pass never acts. Every lock lasts longer.</summary>
-    private const int Days = 1000;
+    private const int Days = 1;
+
+    /// <summary>A day is so short that every version is due when a step applies the rules.</summary>
+    public static LifecycleDay Day { get; } = new(TimeSpan.FromMilliseconds(1));
 
     public override string[] Covers => ["s3 PutBucketLifecycleConfiguration", "job lifecycle", "job calendar"];
 
@@ -23,7 +27,9 @@ internal sealed class LifecycleFeature : Feature
             "lifecycle",
             $"<LifecycleConfiguration><Rule><Status>Enabled</Status><Filter><Prefix>{prefix}</Prefix></Filter>{actions}</Rule>"
             + "</LifecycleConfiguration>");
-        await store.Node.Parts.Store.Jobs.ApplyLifecycleAsync(DateTimeOffset.UtcNow.AddDays(2 * Days), default);
+        DateTimeOffset midnight = Day.EndOf(DateTimeOffset.UtcNow, Days)!.Value;
+        await Waiting.UntilAsync(() => Task.FromResult(DateTimeOffset.UtcNow > midnight ? null : "The day does not end."));
+        await store.Node.Parts.Store.Jobs.ApplyLifecycleAsync(midnight, default);
 
         BucketView before = store.View;
         SeenVersion[] owed = Array.FindAll(before.Versions, store.Outbox.Owes);

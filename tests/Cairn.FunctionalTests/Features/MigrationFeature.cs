@@ -26,6 +26,12 @@ internal sealed class MigrationFeature : Feature
     {
         await WriteInThePastAsync(Run.Pick(0, 1));
 
+        // A migration waits for minutes before it reports a version that its source cannot read.
+        if (Far.View.Versions.Any(version => version.IsLost))
+        {
+            return false;
+        }
+
         // Both buckets are in use by now, so their settings and their null versions can be in each other's way.
         return await MigrateAsync(mayFail: true);
     }

@@ -53,8 +53,8 @@ internal static class Deliveries
             bool isDone = report is { State: not ("listing" or "unused"), Error: null, WaitingSince: null };
             return isDone ? null : $"{store}: replication does not catch up: {report}";
         });
-        run.Log($"      {store}: {report.State} {string.Join(' ', report.Refused)}");
+        run.Log($"      {store}: {report.State} {string.Join(' ', report.Refused)} {string.Join(' ', report.HeldKeys)}");
         Assert.True(report.Refused.Count == 0 || run.Find<LostShardsFeature>() is not null, $"{store}: replication refuses keys.");
-        return [.. report.Refused.Keys];
+        return [.. report.Refused.Keys, .. report.HeldKeys];
     }
 }

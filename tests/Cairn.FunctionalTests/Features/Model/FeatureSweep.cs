@@ -12,6 +12,9 @@ internal sealed class FeatureSweep
 
     private const int MaxFailures = 10;
 
+    /// <summary>It only guards against a hang.</summary>
+    private static readonly TimeSpan SeedLimit = TimeSpan.FromSeconds(double.Parse(Environment.GetEnvironmentVariable("SEED_LIMIT") ?? "300"));
+
     private readonly string[] _names = [.. Feature.CreateAll().Select(feature => feature.Name)];
     private readonly ConcurrentQueue<SortedSet<string>> _passed = [];
     private readonly ConcurrentQueue<string> _failures = [];
@@ -37,16 +40,19 @@ internal sealed class FeatureSweep
             .. _names.Select((first, index) =>
                 $"{first,20} {string.Join(' ', _names.Take(index + 1).Select(other => Show(first, other)))}"),
         ]));
-        Assert.True(_failures.IsEmpty, string.Join("\n\n", _failures));
+        Assert.True(_failures.IsEmpty, string.Join('\n', _failures));
     }
 
     private async Task RunAsync(ulong seed)
     {
-        await using FeatureRun run = new(seed);
-        if (await Record.ExceptionAsync(run.RunAsync) is { } failure)
+        FeatureRun run = new(seed);
+        Exception? failure = await Record.ExceptionAsync(() => run.RunAsync().WaitAsync(SeedLimit));
+        string history = $"{run.Describe()}\nhome {run.Home.View}\nfar {run.Far.View}";
+        Exception? unclean = await Record.ExceptionAsync(() => run.DisposeAsync().AsTask().WaitAsync(SeedLimit));
+        if ((failure ?? unclean) is { } cause)
         {
-            _failures.Enqueue(
-                $"Seed {seed} fails: {failure.Message}\n{run.Describe()}\nhome {run.Home.View}\nfar {run.Far.View}\n{failure}");
+            Console.WriteLine($"Seed {seed} fails: {cause.Message}\n{history}\n{cause}\n");
+            _failures.Enqueue($"Seed {seed} fails: {cause.Message}");
             return;
         }
 

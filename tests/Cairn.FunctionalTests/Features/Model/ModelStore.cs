@@ -87,7 +87,13 @@ internal sealed class ModelStore : IAsyncDisposable
         };
         var options = ServerOptions.Read(Drives, _ => null, variables.GetValueOrDefault, variables.Keys);
         Assert.Empty(ServerOptionsValidator.Validate(options, out ServerModel? model));
-        model = model! with { MachineTime = Clock, Tables = Tables, S3 = model.S3 with { TablesBucket = SmallStore.TablesBucket } };
+        model = model! with
+        {
+            MachineTime = Clock,
+            SchedulesLifecycle = false,
+            Tables = Tables,
+            S3 = model.S3 with { TablesBucket = SmallStore.TablesBucket, LifecycleDay = LifecycleFeature.Day },
+        };
         _node = await Node.StartAsync(change?.Invoke(model) ?? model, model.RootCredential!, _run.NodeLog, default);
     }
 
