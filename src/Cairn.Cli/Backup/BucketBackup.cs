@@ -164,6 +164,7 @@ internal sealed partial class BucketBackup(
             {
                 MostAttempts = _holdsTables ? MostTableKeyAttempts : MostKeyAttempts,
                 DatesByRun = _datesByRun,
+                PreviousRun = _run.Time,
             };
             var results = new (SavedVersion[] Versions, bool IsWhole)[batch.Length];
             await Parallel.ForAsync(0, batch.Length, BackupWorkers.InParallel(cancellationToken), async (index, token) =>

@@ -23,6 +23,9 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
     /// <summary>Whether a new version begins with the run, whatever its date.</summary>
     public bool DatesByRun { get; init; }
 
+    /// <summary>The time of the last finished run, or null before the first one.</summary>
+    public required DateTimeOffset? PreviousRun { get; init; }
+
     public static async Task<S3ListedVersion[]> ListAsync(IBucket bucket, string key, CancellationToken cancellationToken) =>
         KeyPair.OldestFirst(await bucket.ListAsync(key, isFewWanted: true, cancellationToken)
             .TakeWhile(version => version.Key == key).ToArrayAsync(cancellationToken));
@@ -103,7 +106,8 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
     /// <summary>Returns since when the bucket has had a version that is new to the backup.</summary>
     /// <remarks>
     /// That is its date, unless it has come back or replaced a later one, as after a restore of the store. Its date would then
-    /// end the later version before that began.
+    /// end the later version before that began. Nor does a date count that is older than a run which did not see the version, as
+    /// after a migration.
     /// </remarks>
     private DateTimeOffset FindArrival(KeyPair pair, S3ListedVersion listed, ILookup<(string Kind, string Id), DateTimeOffset> times)
     {
@@ -118,7 +122,15 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
                 ? saved.Until is not null && facts.IsSameWrite(KeyPair.FactsOf(saved))
                 : saved.Modified > listed.ModifiedAt))
             .Max(saved => (DateTimeOffset?)(saved.Until ?? saved.From));
-        return passed is null ? listed.ModifiedAt : times[("put", listed.Id)].Where(time => time > passed).DefaultIfEmpty(start).Max();
+        if (passed is not null)
+        {
+            return times[("put", listed.Id)].Where(time => time > passed).DefaultIfEmpty(start).Max();
+        }
+
+        return PreviousRun is { } previous && listed.ModifiedAt <= previous && previous < start
+            ? times[(listed.IsDeleteMarker ? "delete-marker" : "put", listed.Id)].Where(time => time >= listed.ModifiedAt)
+                .DefaultIfEmpty(previous.AddMilliseconds(1)).Min()
+            : listed.ModifiedAt;
     }
 
     /// <summary>The times of the changes, by their kind and by the version id that S3 shows.</summary>

@@ -20,6 +20,9 @@ public sealed record ReplicaMark(string Place, string Source, string Stamp, stri
 {
     public const string Header = ReplicaHeaders.Mark;
 
+    /// <inheritdoc cref="ReplicaHeaders.Probe"/>
+    public const string ProbeHeader = ReplicaHeaders.Probe;
+
     public const string KindHeader = ReplicaHeaders.Kind;
 
     public const string Delivery = ReplicaHeaders.Delivery;

@@ -258,7 +258,16 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
     private async Task<TargetObject> AskAsync(string key, string from, CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = StartTimeout(cancellationToken);
-        return new(await client.DescribeObjectAsync(target.TargetBucket, key, limit.Token), ReplicaMark.SourceOf(target, from));
+        try
+        {
+            return new(await client.DescribeObjectAsync(target.TargetBucket, key, limit.Token), ReplicaMark.SourceOf(target, from));
+        }
+        catch (S3Exception refusal) when (refusal is { Status: HttpStatusCode.BadRequest, IsTransient: false })
+        {
+            // The response to a HEAD has no body that would name the cause.
+            throw new DataUnavailableException(
+                "the target refuses a HEAD for this key with 400; if it has an object with SSE-C there, move or delete that object");
+        }
     }
 
     private async Task<TargetObject> AskAsync(Attempt attempt, string key, CancellationToken cancellationToken) =>

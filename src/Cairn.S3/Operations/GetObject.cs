@@ -1,5 +1,5 @@
 using Cairn.Http.Bodies;
-using Cairn.Client.S3;
+using Cairn.Delivery.Replication;
 using Cairn.Http.Errors;
 using Cairn.Objects;
 using Cairn.Objects.Engine.Data;
@@ -36,7 +36,7 @@ internal static class GetObject
         if (error is null)
         {
             await ReplicationStatus.WriteAsync(call, reader.Description);
-            error = call.Header(ReplicaHeaders.Probe) is null ? null : await FindLossAsync(call, reader.Description);
+            error = call.Header(ReplicaMark.ProbeHeader) is null ? null : await FindLossAsync(call, reader.Description);
         }
 
         if (range.Length > EarlyStartBytes)

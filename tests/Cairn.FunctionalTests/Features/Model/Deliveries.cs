@@ -54,7 +54,11 @@ internal static class Deliveries
             return isDone ? null : $"{store}: replication does not catch up: {report}";
         });
         run.Log($"      {store}: {report.State} {string.Join(' ', report.Refused)} {string.Join(' ', report.HeldKeys)}");
-        Assert.True(report.Refused.Count == 0 || run.Find<LostShardsFeature>() is not null, $"{store}: replication refuses keys.");
+        Assert.All(report.Refused.Keys, key => Assert.True(
+            store.View[key].Any(own => own.IsLost) || run.GetOther(store).View.FindCurrent(key)?.Encryption == SeenVersion.CustomerKey
+                || store.Outbox.IsRefused(key),
+            $"{store}: replication refuses {key}."));
+        store.Outbox.NoteRefused(report.Refused.Keys);
         return [.. report.Refused.Keys, .. report.HeldKeys];
     }
 }

@@ -27,6 +27,9 @@ internal sealed class Outbox
     /// <summary>By key, the replicas that are newer than the state to which this store was restored.</summary>
     private Dictionary<string, SeenVersion> _newer = [];
 
+    /// <summary>The keys that the last status named as rejected. They are retried only twice a minute.</summary>
+    private string[] _refused = [];
+
     /// <summary>The target that the bucket's rule names, or null without a rule.</summary>
     public string? Arn { get; set; }
 
@@ -36,6 +39,10 @@ internal sealed class Outbox
     public bool IsRestored { get; private set; }
 
     public bool Owes(SeenVersion version) => Arn is not null && _owed.Contains(version.Listed) && !version.IsLost;
+
+    public bool IsRefused(string key) => _refused.Contains(key);
+
+    public void NoteRefused(IEnumerable<string> keys) => _refused = [.. keys];
 
     public void Note(Difference difference, ChangeOrigin origin)
     {

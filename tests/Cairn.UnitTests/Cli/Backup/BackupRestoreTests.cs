@@ -108,6 +108,22 @@ public sealed class BackupRestoreTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    public async Task A_version_with_an_old_date_is_not_in_the_runs_before_its_arrival(bool isVersioned)
+    {
+        BackupBench bench = new(isVersioned);
+        bench.Bucket.Write("a", "own");
+        await bench.RunAsync();
+        DateTimeOffset first = bench.Bucket.Now;
+        bench.Bucket.Import("b", "migrated");
+        await bench.RunAsync();
+
+        Assert.Equal(["a=own"], await bench.ReadAtAsync(first, withVersions: isVersioned));
+        Assert.Equal(["a=own", "b=migrated"], await bench.ReadAtAsync(bench.Bucket.Now, withVersions: isVersioned));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     public async Task A_store_that_goes_back_changes_no_earlier_point_in_time(bool isVersioned)
     {
         for (int seed = 0; seed < 30; seed++)
