@@ -17,6 +17,8 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
 {
     private const string Replaced = "The object was replaced each time before it could be read. The next run will try again.";
 
+    private static readonly TimeSpan ClockTolerance = TimeSpan.FromMinutes(1);
+
     /// <summary>A key that is replaced this often between listing and reading waits for the next run.</summary>
     public required int MostAttempts { get; init; }
 
@@ -107,11 +109,11 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
     /// <remarks>
     /// That is its date, unless it has come back or replaced a later one, as after a restore of the store. Its date would then
     /// end the later version before that began. Nor does a date count that is older than a run which did not see the version, as
-    /// after a migration.
+    /// after a migration, or a date in the future, which would keep the version out of every run.
     /// </remarks>
     private DateTimeOffset FindArrival(KeyPair pair, S3ListedVersion listed, ILookup<(string Kind, string Id), DateTimeOffset> times)
     {
-        if (DatesByRun)
+        if (DatesByRun || (listed.ModifiedAt > start + ClockTolerance && listed.ModifiedAt > DateTimeOffset.UtcNow + ClockTolerance))
         {
             return start;
         }

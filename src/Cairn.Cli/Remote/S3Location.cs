@@ -41,7 +41,7 @@ internal sealed record S3Location(S3Client Client, string Bucket, string Prefix)
         while (!string.IsNullOrEmpty(next));
     }
 
-    /// <summary>Whether another endpoint is the same store, judged by the dates of the first object and of the bucket.</summary>
+    /// <summary>Whether another endpoint is the same store, judged by its first object, and by the ID and date of the bucket.</summary>
     public async Task<bool> IsAlsoAtAsync(S3Client other, CancellationToken cancellationToken)
     {
         bool hasSameObject = false;
@@ -51,6 +51,11 @@ internal sealed record S3Location(S3Client Client, string Bucket, string Prefix)
                 && first == await (this with { Client = other }).ListAsync(cancellationToken).FirstOrDefaultAsync(cancellationToken);
 
             // A migrated object keeps its date, but its bucket does not. An access key may be unable to see the bucket's date.
+            if (hasSameObject && await FindIdAsync(Client) is { } id && await FindIdAsync(other) is { } otherId && id != otherId)
+            {
+                return false;
+            }
+
             return hasSameObject && (await FindCreationAsync(Client), await FindCreationAsync(other)) switch
             {
                 ({ } here, { } there) => here == there,
@@ -60,6 +65,22 @@ internal sealed record S3Location(S3Client Client, string Bucket, string Prefix)
         catch (S3Exception denied) when (denied.Code == "AccessDenied")
         {
             return hasSameObject;
+        }
+
+        // Only Cairn reports one. The response to a HEAD has no error code.
+        async Task<string?> FindIdAsync(S3Client client)
+        {
+            const string Header = "x-cairn-bucket-id";
+            try
+            {
+                using HttpResponseMessage response = await client.SendRequestAsync(
+                    new S3Request(HttpMethod.Head, Bucket).WithHeaders([new(Header, "present")]), cancellationToken);
+                return response.Headers.TryGetValues(Header, out IEnumerable<string>? values) ? values.First() : null;
+            }
+            catch (S3Exception refusal) when (!refusal.IsTransient)
+            {
+                return null;
+            }
         }
 
         async Task<DateTimeOffset?> FindCreationAsync(S3Client client) =>

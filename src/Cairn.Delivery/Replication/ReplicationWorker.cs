@@ -391,7 +391,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         IEnumerable<KeyChange> changes =
             from key in keys
             let covering = rules.Where(rule => rule.Covers(key.Key)).ToArray()
-            let due = key.Where(row => row.WrittenByClient >= _state.ListedFrom || covering.Any(rule => rule.SendsExisting)).ToArray()
+            let due = key.Where(row => row.WrittenAtLatest >= _state.ListedFrom || covering.Any(rule => rule.SendsExisting)).ToArray()
             where covering.Length > 0 && due.Length > 0
 
             // The target cannot report the versions behind a delete marker, so every listing would send them again.

@@ -58,8 +58,8 @@ public static class VersionDelivery
         ObjectStore store, string target, ObjectDescription version, CancellationToken cancellationToken)
     {
         DateTimeOffset now = store.Jobs.All.Time.GetUtcNow();
-        DateTimeOffset logged = version.WrittenByClient + ReplicationWorker.LogDelay;
-        return (logged < now || version.WrittenByClient.IsAheadOf(now))
+        DateTimeOffset logged = version.WrittenAtLatest + ReplicationWorker.LogDelay;
+        return (logged < now || version.WrittenAtLatest.IsAheadOf(now))
             && (await store.Changes.ListFollowersAsync(cancellationToken)).Value
                 ?.FirstOrDefault(follower => follower.Name == TargetFollowers.Prefix + target) is { } follower
             && (await store.Changes.PeekAsync(follower.Position, cancellationToken)).Value is { HasGap: false } next
@@ -115,9 +115,10 @@ public static class VersionDelivery
             : Pending;
 
         // A version that is older than the present rules may still wait in the log, because the former ones covered it too.
-        bool isBeforeLog = isExisting && version.WrittenByClient < state.LogSince && !state.IsListing;
+        bool isBeforeLog = isExisting && version.WrittenAtLatest < state.LogSince && !state.IsListing;
+        bool isSent = isComplete && version.WrittenAtLatest < state.CompleteUntil;
         bool isRefused = IsRefused(state, version);
-        return new(target.Id, status, isRefused || !(isComplete || isBeforeLog), !isRefused && state is { Error: null, IsListing: false });
+        return new(target.Id, status, isRefused || !(isSent || isBeforeLog), !isRefused && state is { Error: null, IsListing: false });
     }
 
     /// <param name="Id">The ID of the target.</param>

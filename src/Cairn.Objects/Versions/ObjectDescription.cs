@@ -41,6 +41,9 @@ public sealed record ObjectDescription
     /// <summary>When a client last wrote the version, or changed its tags or locks.</summary>
     public DateTimeOffset WrittenByClient => WrittenBeforeRewrite ?? Written;
 
+    /// <summary>Like WrittenByClient, but never before the birth, which keeps its order while the clock is behind.</summary>
+    public DateTimeOffset WrittenAtLatest => WrittenByClient > Birth.Time ? WrittenByClient : Birth.Time;
+
     /// <summary>The metadata has the mark of a replica only because a client has copied it. Listings leave this out.</summary>
     public bool HasCopiedMark { get; init; }
 

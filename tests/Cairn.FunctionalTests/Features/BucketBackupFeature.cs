@@ -81,9 +81,14 @@ internal sealed partial class BucketBackupFeature : Feature
             BeforeWriteAsync = async () => isLifted |= target.View.HasDefaultRetention && !await reader.HasDefaultRetentionAsync(),
         };
         relay.Open();
-        bool mayFail = (target.View.IsFull && !hasSettings) || saved.CurrentObjects.Any(current => !current.CanBeCopied);
-        (bool isSuccess, _) =
-            await RunAsync("restore", mayFail, ["--apply", .. Select(point), .. flags, .. Commands.Connect(target, relay.Address)]);
+        bool mayFail = target.View.IsFull || saved.CurrentObjects.Any(current => !current.CanBeCopied);
+        (bool isSuccess, string output) = await RunAsync(
+            "restore", mayFail || hasSettings, ["--apply", .. Select(point), .. flags, .. Commands.Connect(target, relay.Address)]);
+
+        // A saved replication rule is refused if its target belongs to another store or bucket.
+        isSuccess |= output.Contains("FAILED   setting replication: 400", StringComparison.Ordinal)
+            && output.EndsWith("; 1 FAILED", StringComparison.Ordinal);
+        Assert.True(isSuccess || mayFail, "The restore has failed without a reason.");
         Assert.False(isLifted, "The restore has lifted the default retention.");
 
         BucketView before = target.View with { Versioning = hasSettings ? "" : target.View.Versioning };

@@ -41,7 +41,9 @@ internal sealed class LifecycleFeature : Feature
         };
         Difference difference = await store.ExpectAsync(older.WithDeletes(before, key => expiresCurrent && Matches(key)));
         Assert.All(difference.Removed, removed => Assert.False(owed.Contains(removed), $"{removed} has expired before it was replicated."));
-        if (expiresCurrent && store.Outbox.Arn is null)
+
+        // A clock that has jumped holds expiry back for hours, and leaves versions that are dated in the future.
+        if (expiresCurrent && store.Outbox.Arn is null && !store.Clock.HasJumped)
         {
             Assert.DoesNotContain(store.View.CurrentObjects, current => Matches(current.Key));
         }

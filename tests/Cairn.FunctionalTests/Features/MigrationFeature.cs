@@ -47,8 +47,9 @@ internal sealed class MigrationFeature : Feature
         Difference difference = await Home.ExpectAsync(new Permit
         {
             Origin = ChangeOrigin.Migration,
-            MayAdd = added => FindOriginal(added) is { } original && added.IsCopyOf(original)
-                && (added.RetainUntil, added.IsHeld) == (original.RetainUntil, original.IsHeld),
+            MayAdd = added => Far.View[added.Key].Any(original => added.IsCopyOf(original)
+                && added.Listed.ModifiedAt == original.Listed.ModifiedAt
+                && (added.RetainUntil, added.IsHeld) == (original.RetainUntil, original.IsHeld)),
             MayRemove = removed => _imported.Contains(removed.Listed),
             MayAmend = amended => _imported.Contains(amended.Listed),
             MayReplace = false,
@@ -64,7 +65,4 @@ internal sealed class MigrationFeature : Feature
 
         return difference.Added.Length > 0;
     }
-
-    private SeenVersion? FindOriginal(SeenVersion copy) =>
-        Array.Find(Far.View[copy.Key], original => original.Write == copy.Write && original.Listed.ModifiedAt == copy.Listed.ModifiedAt);
 }

@@ -24,6 +24,9 @@ internal sealed class Outbox
     /// <summary>The versions of this store that are replicas.</summary>
     private readonly HashSet<S3ListedVersion> _received = [];
 
+    /// <summary>The versions whose tags or locks a client has changed. A resync does not compare these properties.</summary>
+    private readonly HashSet<S3ListedVersion> _amended = [];
+
     /// <summary>By key, the replicas that are newer than the state to which this store was restored.</summary>
     private Dictionary<string, SeenVersion> _newer = [];
 
@@ -46,6 +49,7 @@ internal sealed class Outbox
 
     public void Note(Difference difference, ChangeOrigin origin)
     {
+        _amended.UnionWith(difference.Amended.Select(amended => amended.Listed));
         if (origin == ChangeOrigin.Replication)
         {
             _received.UnionWith(difference.Added.Select(added => added.Listed));
@@ -157,7 +161,10 @@ internal sealed class Outbox
             }
             else if (IsSent(own))
             {
-                Assert.True(held is { IsLost: false } && held.IsCopyOf(own), $"The status is ok, but the replica of {own} is {held}.");
+                Assert.True(
+                    held is { IsLost: false }
+                        && (held.IsCopyOf(own) || (held.Write == own.Write && reverse._amended.Contains(held.Listed))),
+                    $"The status is ok, but the replica of {own} is {held}.");
             }
         }
     }

@@ -8,8 +8,14 @@ internal sealed class ShiftedClock : TimeProvider
     public TimeSpan Shift
     {
         get => new(Volatile.Read(ref _ticks));
-        set => Volatile.Write(ref _ticks, value.Ticks);
+        set
+        {
+            HasJumped = true;
+            Volatile.Write(ref _ticks, value.Ticks);
+        }
     }
+
+    public bool HasJumped { get; private set; }
 
     public override DateTimeOffset GetUtcNow() => System.GetUtcNow() + Shift;
 }

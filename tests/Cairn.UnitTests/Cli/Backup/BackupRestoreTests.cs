@@ -106,15 +106,17 @@ public sealed class BackupRestoreTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_version_with_an_old_date_is_not_in_the_runs_before_its_arrival(bool isVersioned)
+    [InlineData(false, -1)]
+    [InlineData(true, -1)]
+    [InlineData(false, 1)]
+    [InlineData(true, 1)]
+    public async Task A_version_counts_from_its_arrival_whatever_its_date(bool isVersioned, int years)
     {
         BackupBench bench = new(isVersioned);
         bench.Bucket.Write("a", "own");
         await bench.RunAsync();
         DateTimeOffset first = bench.Bucket.Now;
-        bench.Bucket.Import("b", "migrated");
+        bench.Bucket.Import("b", "migrated", years);
         await bench.RunAsync();
 
         Assert.Equal(["a=own"], await bench.ReadAtAsync(first, withVersions: isVersioned));

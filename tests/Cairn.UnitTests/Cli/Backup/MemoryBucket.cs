@@ -78,11 +78,11 @@ internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IB
     public void Replicate(string key, string content, Guid id) =>
         _entries.Add(new(new(key, id.ToString(), Tick(), false, content.Length, ETagOf(content)), content, []));
 
-    /// <summary>Adds a version with a date of last year, as a migration does. Nothing follows the log meanwhile.</summary>
-    public void Import(string key, string content)
+    /// <summary>Adds a version with a date of another year, as a migration or a wrong clock does.</summary>
+    public void Import(string key, string content, int years)
     {
         string id = Settings.ContainsKey("versioning") ? Guid.NewGuid().ToString() : "null";
-        _entries.Add(new(new(key, id, Tick().AddYears(-1), false, content.Length, ETagOf(content)), content, []));
+        _entries.Add(new(new(key, id, Tick().AddYears(years), false, content.Length, ETagOf(content)), content, []));
         Followers.Clear();
     }
 
