@@ -102,7 +102,7 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
         }
 
         next.AddRange(live.Values.Select(gone => gone with { Until = start, IsUntilEstimated = true }));
-        return (Sort(next.Select(version => DateRemoval(version, next, times)), pair), isStale, problem);
+        return (VersionOrder.Sort(next.Select(version => DateRemoval(version, next, times)), pair), isStale, problem);
     }
 
     /// <summary>Returns since when the bucket has had a version that is new to the backup.</summary>
@@ -153,28 +153,6 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
 
         string Translate(string version) =>
             version.Length > SharedDigits ? uuids.GetValueOrDefault(version[^SharedDigits..], version) : version;
-    }
-
-    /// <summary>By date. Versions with the same date stay in the order that they had, and new ones follow.</summary>
-    /// <remarks>After a wrong clock, a version can be dated later than its successor. It then sorts by the successor's date.</remarks>
-    private static SavedVersion[] Sort(IEnumerable<SavedVersion> versions, KeyPair pair)
-    {
-        SavedVersion[] before = pair.Saved;
-        Dictionary<(string Id, DateTimeOffset Modified), DateTimeOffset> dates = [];
-        DateTimeOffset limit = DateTimeOffset.MaxValue;
-        foreach (S3ListedVersion listed in Enumerable.Reverse(pair.Listed))
-        {
-            limit = listed.ModifiedAt < limit ? listed.ModifiedAt : limit;
-            dates[(listed.Id, listed.ModifiedAt)] = limit;
-        }
-
-        ILookup<(string Id, DateTimeOffset Modified), int> places =
-            before.Index().ToLookup(saved => (saved.Item.Id, saved.Item.Modified), saved => saved.Index);
-        return
-        [
-            .. versions.OrderBy(version => dates.GetValueOrDefault((version.Id, version.Modified), version.Modified))
-                .ThenBy(version => places[(version.Id, version.Modified)].FirstOrDefault(before.Length)),
-        ];
     }
 
     /// <summary>Moves the end of a version to the removal that the log tells of, which may come a run later than the listing.</summary>

@@ -48,9 +48,9 @@ internal sealed class MigrationFeature : Feature
         {
             Origin = ChangeOrigin.Migration,
             MayAdd = added => Far.View[added.Key].Any(original => added.IsCopyOf(original)
-                && added.Listed.ModifiedAt == original.Listed.ModifiedAt
+                && (added.Listed.ModifiedAt == original.Listed.ModifiedAt || FollowsLaterDate(original))
                 && (added.RetainUntil, added.IsHeld) == (original.RetainUntil, original.IsHeld)),
-            MayRemove = removed => _imported.Contains(removed.Listed),
+            MayRemove = removed => _imported.Contains(removed.Listed) || removed is { IsNull: true, IsMarker: true },
             MayAmend = amended => _imported.Contains(amended.Listed),
             MayReplace = false,
             MayChangeSettings = true,
@@ -65,4 +65,8 @@ internal sealed class MigrationFeature : Feature
 
         return difference.Added.Length > 0;
     }
+
+    /// <summary>Such a version gets a later date, so that it keeps its place.</summary>
+    private bool FollowsLaterDate(SeenVersion original) => Far.View[original.Key]
+        .SkipWhile(other => other != original).Skip(1).Any(older => older.Listed.ModifiedAt >= original.Listed.ModifiedAt);
 }

@@ -43,6 +43,7 @@ internal sealed class MultipartFeature : Feature
     {
         string key = Run.Pick(FeatureRun.Keys);
         await QuotasFeature.LiftAsync(Run, store);
+        await ClientWrite.AwaitNewSecondAsync(store, key, source.Write);
         Run.Log($"{store}: copy {source} into a part of {key}");
         S3Upload upload = await store.Client.CreateUploadAsync(FeatureRun.Bucket, key, [new(Contents.Header, $"{source.Write}")], default);
         S3Request request = new S3Request(HttpMethod.Put, FeatureRun.Bucket, key).With("partNumber", "1").With("uploadId", upload.Id)

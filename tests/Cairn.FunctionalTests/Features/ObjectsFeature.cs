@@ -48,6 +48,7 @@ internal sealed class ObjectsFeature : Feature
     {
         string key = Run.Pick(Array.FindAll(FeatureRun.Keys, other => other != source.Key));
         await QuotasFeature.LiftAsync(Run, store);
+        await ClientWrite.AwaitNewSecondAsync(store, key, source.Write);
         Run.Log($"{store}: copy {source} to {key}");
         await store.Client.CopyObjectAsync((FeatureRun.Bucket, source.Key), (FeatureRun.Bucket, key), [], default);
         Assert.Equal(source.Tags, (await ClientWrite.ExpectCurrentAsync(store, key, source.Write!.Value)).Tags);

@@ -1,4 +1,5 @@
 using Cairn.Client.S3;
+using Cairn.FunctionalTests.Damage;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Features.Model;
@@ -69,6 +70,13 @@ internal sealed class ClientWrite(FeatureRun run, ModelStore store)
             written.IsLocked || !(store.View.HasDefaultRetention || shapes.Contains("Locks")), $"{store}: {written} is not locked.");
         return true;
     }
+
+    /// <summary>Waits until a listing can tell a copy of the same content from the key's null version.</summary>
+    public static Task AwaitNewSecondAsync(ModelStore store, string key, int? write) => Waiting.UntilAsync(() => Task.FromResult(
+        store.View[key].Any(old => old.IsNull && old.Write == write
+            && old.Listed.ModifiedAt.ToUnixTimeSeconds() == DateTimeOffset.UtcNow.ToUnixTimeSeconds())
+            ? "The second does not end."
+            : null));
 
     /// <summary>Checks that a write has added one version, which is now current.</summary>
     public static async Task<SeenVersion> ExpectCurrentAsync(ModelStore store, string key, int write)

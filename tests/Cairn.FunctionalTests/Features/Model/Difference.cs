@@ -37,6 +37,13 @@ internal sealed class Difference(BucketView before, BucketView after)
         foreach (SeenVersion amended in Amended)
         {
             SeenVersion old = before.Find(amended)!;
+
+            // A listing cannot tell two null versions apart that have the same content and are written in the same second.
+            if (amended.IsNull && amended.Write == old.Write && permit.MayAdd(amended))
+            {
+                continue;
+            }
+
             bool isIntact = amended.Write == old.Write && amended.Encryption == old.Encryption
                 && (old.RetainUntil is null || amended.RetainUntil >= old.RetainUntil);
             Assert.True(isIntact && permit.MayAmend(amended), $"{store}: {old} has turned into {amended}.");
