@@ -4,6 +4,7 @@ using Cairn.Cli.Backup.Buckets;
 using Cairn.Client.Admin;
 using Cairn.Client.Copying;
 using Cairn.Client.S3;
+using Cairn.Primitives.Ids;
 
 namespace Cairn.Cli.Backup;
 
@@ -137,7 +138,7 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
 
     /// <summary>The times of the changes, by their kind and by the version id that S3 shows.</summary>
     /// <remarks>The log knows a version from another store by an internal id, which ends with the last 16 digits of its UUID.</remarks>
-    private static ILookup<(string Kind, string Id), DateTimeOffset> IndexChanges(KeyPair pair, IReadOnlyList<ChangeReport> changes)
+    private ILookup<(string Kind, string Id), DateTimeOffset> IndexChanges(KeyPair pair, IReadOnlyList<ChangeReport> changes)
     {
         const int SharedDigits = 16;
         Dictionary<string, string> uuids = [];
@@ -149,7 +150,14 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
             }
         }
 
-        return changes.ToLookup(change => (change.Kind, Translate(change.Version)), change => change.Time);
+        return changes.ToLookup(change => (change.Kind, Translate(change.Version)), TimeOf);
+
+        // After a clock was ahead, the log reports the time at which it is read, and that is after the start of every run.
+        DateTimeOffset TimeOf(ChangeReport change) =>
+            change.Time > start && change.Ballot.Length == 2 * Ballot.Size
+            && Ballot.Read(Convert.FromHexString(change.Ballot)).Time > change.Time
+                ? start
+                : change.Time;
 
         string Translate(string version) =>
             version.Length > SharedDigits ? uuids.GetValueOrDefault(version[^SharedDigits..], version) : version;
