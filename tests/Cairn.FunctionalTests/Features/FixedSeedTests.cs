@@ -3,10 +3,10 @@ using Xunit;
 
 namespace Cairn.FunctionalTests.Features;
 
-/// <summary>A few seeds of the model of all features. <see cref="FreshSeedTests"/> is the long run.</summary>
+/// <summary>Seeds of the model of all features that have found faults. <see cref="FreshSeedTests"/> is the long run.</summary>
 [Trait("suite", "slow")]
 public sealed class FixedSeedTests
 {
     [Fact]
-    public Task Features_that_meet_lose_nothing() => new FeatureSweep().RunAsync([1, 2, 3, 4, 5, 6, 7, 8]);
+    public Task Features_that_meet_lose_nothing() => new FeatureSweep().RunAsync([4, 5, 12, 15, 23, 55]);
 }

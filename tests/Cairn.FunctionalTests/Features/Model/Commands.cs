@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Text;
 using Cairn.Cli;
 using Cairn.Cli.Commands;
@@ -42,16 +41,6 @@ internal static class Commands
         run.Log($"      exit code {code}: {output.ReplaceLineEndings("\n            ")}");
         Assert.True(code == ExitCodes.Success || (mayFail && code != ExitCodes.Usage), "The command has failed without a reason.");
         return (code == ExitCodes.Success, output);
-    }
-
-    /// <summary>Lists the top-level commands and their subcommands.</summary>
-    public static IEnumerable<string> ListNames()
-    {
-        return CairnCommandLine.BuildRoot(NodeCommands.All, []).Subcommands.SelectMany(List);
-
-        static IEnumerable<string> List(Command command) => command.Subcommands
-            .SelectMany(List).Select(name => $"{command.Name} {name}")
-            .Concat(command.Action is null ? [] : [command.Name]);
     }
 
     private sealed class Splitter(TextWriter console) : TextWriter

@@ -1,7 +1,10 @@
+using System.CommandLine;
 using System.Text.RegularExpressions;
 using Cairn.Admin.Minio;
 using Cairn.Admin.Routing;
+using Cairn.Cli;
 using Cairn.S3.Routing;
+using Cairn.Server.Commands;
 using Cairn.SystemTests.Harness;
 using Cairn.TablesApi.Rest;
 using Xunit;
@@ -34,7 +37,7 @@ internal static partial class ProductTables
             .Concat(AdminTable.Rows.Where(row => MayWrite(row.Method)).Select(row => $"admin {row.Name}"))
             .Concat(MinioTable.Rows.Where(row => MayWrite(row.Method)).Select(row => $"minio {row.Name}"))
             .Concat(RouteTable.Rows.Concat(RouteTable.Catalog).Where(row => MayWrite(row.Method)).Select(row => $"tables {row.Operation}"))
-            .Concat(Commands.ListNames().Where(name => !IsAdminCommand(name)).Select(name => $"cairn {name}"))
+            .Concat(ListCommands().Where(name => !IsAdminCommand(name)).Select(name => $"cairn {name}"))
             .Concat(ListJobs().Select(name => $"job {name}"))
             .Distinct(),
     ];
@@ -46,6 +49,16 @@ internal static partial class ProductTables
 
         static bool Matches(string name, string job) =>
             name == job || (name.EndsWith("...", StringComparison.Ordinal) && job.StartsWith(name[..^3], StringComparison.Ordinal));
+    }
+
+    /// <summary>Lists the top-level commands and their subcommands.</summary>
+    private static IEnumerable<string> ListCommands()
+    {
+        return CairnCommandLine.BuildRoot(NodeCommands.All, []).Subcommands.SelectMany(List);
+
+        static IEnumerable<string> List(Command command) => command.Subcommands
+            .SelectMany(List).Select(name => $"{command.Name} {name}")
+            .Concat(command.Action is null ? [] : [command.Name]);
     }
 
     private static bool MayWrite(string method) => method is not ("GET" or "HEAD");
