@@ -300,7 +300,7 @@ public sealed class RestoredTableTests
 
     private SimTableNode Start(MemoryBucket bucket, string id = "node") => new(
         _world, bucket, new TableOptions { NodeId = id },
-        adjust: parts => parts with { IdentifyBucketAsync = _ => Task.FromResult<string[]>([bucket == _copy ? "copy" : "first"]) });
+        adjust: parts => parts with { IdentifyBucketAsync = _ => Task.FromResult(bucket == _copy ? "copy" : "first") });
 
     /// <summary>Nobody asks for the flush.</summary>
     private async Task ExpectAlsoAfterFlushAsync(SimTableNode node, MemoryBucket bucket, string ids)

@@ -54,7 +54,7 @@ internal static class LostOperations
     }
 
     private static LostEntry Describe(LostVersion lost) =>
-        new(lost.Id, lost.Name, lost.Version.ToString(), NameOf(lost.Kind))
+        new(lost.Id, lost.Name, lost.VersionName, NameOf(lost.Kind))
     {
         Written = lost.Written,
         LastReadable = lost.LastReadable,

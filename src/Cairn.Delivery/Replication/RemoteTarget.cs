@@ -29,6 +29,9 @@ public sealed record RemoteTarget(
     /// <summary>The value of Resyncs after the last request to overwrite newer copies.</summary>
     public int OverwritingResync { get; init; }
 
+    /// <summary>When the target was added. Release 0.4.0 did not record that.</summary>
+    public DateTimeOffset Added { get; init; }
+
     public string Arn => $"arn:minio:replication::{Id}:{TargetBucket}";
 
     internal string Address => $"{Endpoint}/{TargetBucket}";

@@ -94,7 +94,7 @@ public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, 
     /// <exception cref="S3Exception">It is refused.</exception>
     public async Task<RemoteTarget> SetAsync(BucketDescription bucket, RemoteTargetRequest request, CancellationToken cancellationToken)
     {
-        RemoteTarget target = Read(bucket, request) with { IsVirtualHost = request.IsVirtualHost };
+        RemoteTarget target = Read(bucket, request) with { IsVirtualHost = request.IsVirtualHost, Added = time.GetUtcNow() };
         RemoteTarget[] all = (await FindAllAsync(store, cancellationToken)).OrThrow();
         RemoteTarget? present = Array.Find(all, other => other.BucketId == target.BucketId && other.Address == target.Address);
         if (present is null && all.Length >= MostTargets)
@@ -105,7 +105,13 @@ public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, 
         await ProbeAsync(target, request.SecretKey, cancellationToken);
         if (present is not null)
         {
-            target = target with { Id = present.Id, Resyncs = present.Resyncs, OverwritingResync = present.OverwritingResync };
+            target = target with
+            {
+                Id = present.Id,
+                Added = present.Added,
+                Resyncs = present.Resyncs,
+                OverwritingResync = present.OverwritingResync,
+            };
         }
 
         string? problem = target.IsVirtualHost ? await store.RequireAsync(StoreFeature.VirtualHosts, cancellationToken) : null;

@@ -14,6 +14,7 @@ public sealed record ReplicationCheckpoint
 
     private const int MaxHeld = 100;
     private const int MaxStops = 32;
+    private const int MaxStopsWhileHolding = 256;
 
     /// <summary>A digest of the rules that all else here is about; empty: there are none.</summary>
     public string Rules { get; init; } = "";
@@ -47,7 +48,7 @@ public sealed record ReplicationCheckpoint
     /// <summary>The present listing replaces newer copies.</summary>
     public bool Overwrites { get; init; }
 
-    /// <summary>The periods of which the store knows no write. Release 0.4.0 omits this and the next five properties.</summary>
+    /// <summary>The periods of which the store knows no write. Release 0.4.0 omits this and the next six properties.</summary>
     public LostPeriod[] Lost { get => field ?? []; init; }
 
     /// <summary>The time of the latest change that was read from the log, or of the node's start.</summary>
@@ -58,6 +59,9 @@ public sealed record ReplicationCheckpoint
 
     /// <summary>More keys are held than the list can name.</summary>
     public bool HasMoreHeld { get; init; }
+
+    /// <summary>A key was held since the last overwrite. It may only have left the list because no rule covers it now.</summary>
+    public bool HasHeld { get; init; }
 
     /// <summary>The search for newer copies goes on behind this key of the target; null: none is under way.</summary>
     public string? CheckedKey { get; init; }
@@ -85,15 +89,17 @@ public sealed record ReplicationCheckpoint
         document?.Decode(static content => JsonSerializer.Deserialize(content.Span, ReplicationJson.Default.ReplicationCheckpoint)!)
         ?? None;
 
-    /// <summary>Returns the first checkpoint of a target. In a restored store, it begins with a search for newer copies.</summary>
-    public static ReplicationCheckpoint Begin(LostPeriod[] restores) => restores.Length == 0 ? None : new()
-    {
-        Lost = restores,
-        CheckedKey = "",
+    /// <summary>Adds the store's restores to a checkpoint that is new, or that release 0.4.0 has saved without them.</summary>
+    public ReplicationCheckpoint WithRestores(LostPeriod[] restores) =>
+        restores.Length == 0 ? this : (this with { Lost = restores, KnownUntil = restores.Max(period => period.To) }).WithSearch();
 
+    /// <summary>Plans a search for newer copies, which names them again.</summary>
+    public ReplicationCheckpoint WithSearch()
+    {
         // The target accepts signatures, so its clock differs by at most 15 minutes.
-        CheckedFrom = restores.Min(period => period.From) is var from && from != default ? from.AddMinutes(-15) : default,
-    };
+        DateTimeOffset from = HasHeld ? default : Lost.Where(period => period.IsRestore).Min(period => period.From);
+        return this with { Held = [], HasMoreHeld = false, CheckedKey = "", CheckedFrom = from == default ? from : from.AddMinutes(-15) };
+    }
 
     /// <summary>Notes the time before a node's start. Only the target can show whether the drives were rolled back in it.</summary>
     public ReplicationCheckpoint AfterStart(DateTimeOffset started)
@@ -104,8 +110,13 @@ public sealed record ReplicationCheckpoint
             return this;
         }
 
-        IEnumerable<LostPeriod> stops = Lost.Where(period => !period.IsRestore).Append(new(known, started, IsRestore: false));
-        return this with { KnownUntil = started, Lost = [.. Lost.Where(period => period.IsRestore), .. stops.TakeLast(MaxStops)] };
+        // Starts without a change between them share a period, so that a crash loop pushes no other one out.
+        LostPeriod[] stops = Array.FindAll(Lost, period => !period.IsRestore);
+        stops = stops is [.. var earlier, var last] && last.To == KnownUntil
+            ? [.. earlier, last with { To = started }]
+            : [.. stops, new(known, started, IsRestore: false)];
+        int kept = IsHolding ? MaxStopsWhileHolding : MaxStops;
+        return this with { KnownUntil = started, Lost = [.. Lost.Where(period => period.IsRestore), .. stops.TakeLast(kept)] };
     }
 
     /// <summary>Shortens those periods, because the store remembers what happened up to a change in its log.</summary>
@@ -124,7 +135,7 @@ public sealed record ReplicationCheckpoint
     public ReplicationCheckpoint WithHeld(string key, bool isHeld) =>
         isHeld == Held.Contains(key) ? this
         : !isHeld ? this with { Held = Array.FindAll(Held, other => other != key) }
-        : Held.Length < MaxHeld ? this with { Held = [.. Held, key] }
+        : Held.Length < MaxHeld ? this with { Held = [.. Held, key], HasHeld = true }
         : this with { HasMoreHeld = true };
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, ReplicationJson.Default.ReplicationCheckpoint);

@@ -129,12 +129,12 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
 
     public Task<ReplicaOutcome> SendAsync(KeyChange item, CancellationToken stopping)
     {
-        // A node of release 0.4.0 would take a check for a change.
+        // A node of release 0.4.0 would take a check for a change, and would overwrite a newer copy.
         bool isCheck = item.Purpose == KeyPurpose.Check;
         ReplicationRule[] rules = _rules;
         SourceHistory history = new(_state.Lost, _bucketCreated, _state.RulesSince);
         ReplicaTask task = new(_target, _state.Rules, isCheck ? item : AddQuarantined(item), history);
-        return IsShared && !isCheck ? _nodes.RunAsync(() => task, SendHereAsync, stopping) : SendHereAsync(null);
+        return IsShared && !isCheck && !_state.IsHolding ? _nodes.RunAsync(() => task, SendHereAsync, stopping) : SendHereAsync(null);
 
         Task<ReplicaOutcome> SendHereAsync(ReplicaOutcome? earlier) => senders.SendAsync(task, rules, earlier, stopping);
     }
@@ -149,10 +149,10 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         Document? stored = (await store.Documents.ReadAsync(ReplicationCheckpoint.NameOf(target.Id), stopping)).OrNone().Demand();
         ObjectResult<BucketDescription> bucket = await store.GetBucketAsync(target.Bucket, stopping);
         _bucketCreated = bucket.Error == ObjectError.NoSuchBucket ? default : bucket.Demand().Created;
-        _state = stored is null
-            ? ReplicationCheckpoint.Begin(await LostPeriod.ReadRestoresAsync(store.Documents, stopping))
-            : ReplicationCheckpoint.Of(stored).AfterStart(targets.Started);
-        _saved = ReplicationCheckpoint.Of(stored);
+        ReplicationCheckpoint saved = ReplicationCheckpoint.Of(stored);
+        LostPeriod[] restores = saved.KnownUntil == default ? await LostPeriod.ReadRestoresAsync(store.Documents, stopping) : [];
+        _state = (stored is null ? saved : saved.AfterStart(targets.Started)).WithRestores(restores);
+        _saved = saved;
     }
 
     private (bool IsDone, string? Error) Settle(KeyChange change, ReplicaOutcome outcome)
@@ -245,11 +245,15 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         // An unfinished listing starts again, and keeps its purpose.
         bool overwrites = isAsked ? target.OverwritingResync > _state.Resyncs && _state.LogSince != default
             : _state.Overwrites && (_state.ListedKey ?? _state.ListedTargetKey) is not null;
-        _state = overwrites ? _state with { Lost = [], Held = [], HasMoreHeld = false, CheckedKey = null } : _state;
-        PlanCheck(isDue: _state.IsHolding);
+        _state = overwrites ? _state with { Lost = [], Held = [], HasMoreHeld = false, HasHeld = false, CheckedKey = null } : _state;
+        LostPeriod[] restores = Array.FindAll(_state.Lost, period => period.IsRestore);
+        PlanCheck(isDue: _state.IsHolding || (digest != _state.Rules && (_state.HasHeld || restores.Length > 0)));
+
+        // A backup has no change log, so only a listing finds the writes that still waited in it.
+        bool isRestored = _state.LogSince == default && Array.Exists(restores, period => period.To > target.Added);
         DateTimeOffset now = _activeAt = time.GetUtcNow();
-        DateTimeOffset from = isAsked ? default : hasGap ? _state.CompleteUntil : now;
-        bool lists = hasGap || isAsked || _state.ListedKey is not null || rules.Any(rule => rule.SendsExisting);
+        DateTimeOffset from = isAsked ? default : hasGap ? _state.CompleteUntil : isRestored ? target.Added : now;
+        bool lists = hasGap || isAsked || isRestored || _state.ListedKey is not null || rules.Any(rule => rule.SendsExisting);
         _state = _state with
         {
             Rules = digest,
@@ -267,12 +271,11 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         return true;
     }
 
-    /// <summary>Plans a search for newer copies, which names them again.</summary>
     private bool PlanCheck(bool isDue)
     {
         if (isDue)
         {
-            (_state, _cursor) = (_state with { Held = [], HasMoreHeld = false, CheckedKey = "", CheckedFrom = default }, null);
+            (_state, _cursor) = (_state.WithSearch(), null);
         }
 
         return isDue;
@@ -391,7 +394,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         IEnumerable<KeyChange> changes =
             from key in keys
             let covering = rules.Where(rule => rule.Covers(key.Key)).ToArray()
-            let due = key.Where(row => row.WrittenAtLatest >= _state.ListedFrom || covering.Any(rule => rule.SendsExisting)).ToArray()
+            let due = key.Where(row => GetWritten(row) >= _state.ListedFrom || covering.Any(rule => rule.SendsExisting)).ToArray()
             where covering.Length > 0 && due.Length > 0
 
             // The target cannot report the versions behind a delete marker, so every listing would send them again.
@@ -426,6 +429,12 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         Enqueue(checks, since: null, () => _state = _state with { CheckedKey = next });
         _checkAfter = next;
     }
+
+    /// <summary>A restore writes every version again. Its birth then shows when a client wrote it, unless it is an import.</summary>
+    private DateTimeOffset GetWritten(ObjectDescription version) =>
+        version.Origin is null && Array.Exists(_state.Lost, period => period.IsRestore && version.WrittenAtLatest <= period.To)
+            ? version.Birth.Time
+            : version.WrittenAtLatest;
 
     private KeyChange AsListed(KeyChange change) =>
         change with { IsListed = true, Purpose = _state.Overwrites ? KeyPurpose.Overwrite : change.Purpose };

@@ -33,15 +33,27 @@ internal sealed record SourceHistory(LostPeriod[] Lost, DateTimeOffset BucketCre
             return false;
         }
 
+        // An import has an old birth, and a change of tags keeps it. Only the time of the delivery shows that they were lost.
+        bool isDeliveredLate = copy.OwnMark is not null && (change.IsListed || change.Purpose == KeyPurpose.Check)
+            && Array.Exists(Lost, period => period.IsRestore && Overlaps(period, found.ModifiedAt ?? now));
         if (copy.OwnMark?.Birth is { } birth && birth > GetKnownUntil(change, current))
         {
-            return Array.Exists(Lost, period => period.Contains(birth, now));
+            return isDeliveredLate || Array.Exists(Lost, period => period.Contains(birth, now));
+        }
+
+        if (isDeliveredLate && copy.IsWhole && copy.Mark!.Stamp == wanted?.Stamp)
+        {
+            return true;
         }
 
         // Anything else is at most replaced, and never deleted.
         return wanted is not null && copy is not { OwnMark: not null, IsWhole: true }
             && (IsFromFormerBucket(copy, current!) || IsWrittenLater(found.ModifiedAt ?? now, copy, current!));
     }
+
+    // The target's dates are rounded down to whole seconds.
+    private static bool Overlaps(LostPeriod period, DateTimeOffset modified) =>
+        modified <= period.To && modified.AddSeconds(1) > period.From;
 
     private static DateTimeOffset GetKnownUntil(KeyChange change, ObjectDescription? current) =>
         current?.Birth.Time ?? change.RemovedAt ?? default;
@@ -56,9 +68,9 @@ internal sealed record SourceHistory(LostPeriod[] Lost, DateTimeOffset BucketCre
     private bool IsFromFormerBucket(TargetObject copy, ObjectDescription current) =>
         copy.OwnMark is null && copy.Mark?.Birth < BucketCreated && current.Origin is null && current.WrittenByClient < RulesSince;
 
-    // An imported version has the date that it had in another store. The target's dates are rounded down to whole seconds.
+    // An imported version has the date that it had in another store.
     private bool IsWrittenLater(DateTimeOffset modified, TargetObject copy, ObjectDescription current) => current.Origin is not null
         ? ((copy.IsWhole ? copy.Mark!.Birth : null) ?? modified) > current.Birth.Time
-        : Array.Exists(Lost, period => modified <= period.To && modified.AddSeconds(1) > period.From
+        : Array.Exists(Lost, period => Overlaps(period, modified)
             && (current.Birth.Time < modified || (period.IsRestore && current.Birth.Time <= period.From)));
 }

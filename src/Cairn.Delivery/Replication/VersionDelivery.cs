@@ -73,13 +73,13 @@ public static class VersionDelivery
     private static bool IsRefused(ReplicationCheckpoint state, ObjectDescription version) =>
         state.Refused.Any(refused => refused.Key == version.Key && refused.Versions.Contains(version.Version.ToString()));
 
-    /// <returns>The targets to which a rule sends the version, or a quorum error.</returns>
+    /// <returns>The targets whose rules cover the key, or a quorum error.</returns>
     private static async ValueTask<ObjectResult<List<TargetStatus>>> ListAsync(
         ObjectStore store, BucketDescription bucket, ObjectDescription version, CancellationToken cancellationToken)
     {
         List<TargetStatus> found = [];
         ObjectResult<BucketSettings> settings = await store.GetBucketSettingsAsync(bucket, cancellationToken);
-        if (!settings.IsOk || settings.Value.Find(ReplicationDocument.Name) is null || ReplicaMark.IsReplica(bucket.Name, version))
+        if (!settings.IsOk || settings.Value.Find(ReplicationDocument.Name) is null)
         {
             return settings.IsOk ? found : settings.Error;
         }
@@ -88,18 +88,24 @@ public static class VersionDelivery
         foreach (RemoteTarget target in targets.Value?.Where(target => target.BucketId == bucket.Id.Value) ?? [])
         {
             ReplicationRule[] rules = ReplicationDocument.Find(settings.Value).For(target);
-            if (Array.Find(rules, rule => rule.Wants(version)) is { } rule)
+            if (!Array.Exists(rules, rule => rule.Covers(version.Key)))
             {
-                var state = ReplicationCheckpoint.Of(
-                    (await store.Documents.FindAsync(ReplicationCheckpoint.NameOf(target.Id), cancellationToken)).Document);
-
-                // The expiry of a held key would delete its newer copy.
-                found.Add(state.Held.Contains(version.Key) ? new(target.Id, Failed, MayBeOwed: true)
-                    : state.HasMoreHeld || state.CheckedKey is not null ? new(target.Id, Pending, MayBeOwed: true)
-                    : state.Arrived.Contains(ReplicaMark.Of(target, rule, version).Id) ? new(target.Id, Completed)
-                    : state.Rules != ReplicationDocument.DigestOf(rules) ? new(target.Id, Pending, MayBeOwed: true)
-                    : Judge(target, rule, state, version));
+                continue;
             }
+
+            var state = ReplicationCheckpoint.Of(
+                (await store.Documents.FindAsync(ReplicationCheckpoint.NameOf(target.Id), cancellationToken)).Document);
+            bool isPlanned = state.Rules == ReplicationDocument.DigestOf(rules);
+
+            // The expiry of a held key would delete its newer copy, even if no rule sends the version itself.
+            bool isHeld = state.Held.Contains(version.Key);
+            bool mayBeHeld = isHeld || state.HasMoreHeld || state.CheckedKey is not null;
+            ReplicationRule? rule = ReplicaMark.IsReplica(bucket.Name, version) ? null : Array.Find(rules, one => one.Wants(version));
+            found.Add(rule is null ? new(target.Id, null, MayBeOwed: mayBeHeld || !isPlanned)
+                : mayBeHeld ? new(target.Id, isHeld ? Failed : Pending, MayBeOwed: true)
+                : state.Arrived.Contains(ReplicaMark.Of(target, rule, version).Id) ? new(target.Id, Completed)
+                : isPlanned ? Judge(target, rule, state, version)
+                : new(target.Id, Pending, MayBeOwed: true));
         }
 
         return targets.IsOk ? found : targets.Error;

@@ -1,3 +1,4 @@
+using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Remedies;
 
@@ -11,6 +12,12 @@ namespace Cairn.Objects.Healing;
 public sealed record LostVersion(string Id, string Name, VersionId Version, LossKind Kind)
 {
     public required string Bucket { get; init; }
+
+    /// <summary>The ID that a migrated version had in its former store, or null.</summary>
+    public Guid? Origin { get; init; }
+
+    /// <summary>The version ID that clients know.</summary>
+    public string VersionName => VersionOrigin.NameOf(Version, Origin);
 
     /// <summary>The object key, or null if the entry is not a version of an object.</summary>
     public string? Key { get; init; }

@@ -55,7 +55,10 @@ public sealed class LostVersions
         await foreach (MissedWrite line in ReadLinesAsync(null, cancellationToken).Take(limit))
         {
             string name = await _names.DescribeAsync(line.Key);
-            names.Add(line.Slot.IsNull ? name : $"{name} (version {line.Slot})");
+            RegisterValue? value = line.Slot.IsNull
+                ? null
+                : (await _engine.Quorum.ReadAsync(line.Key, line.Slot, withInline: false, cancellationToken)).Value?.Slot;
+            names.Add(line.Slot.IsNull ? name : $"{name} (version {VersionOrigin.NameOf(line.Slot, FindOrigin(line.Key, value))})");
         }
 
         return names;
@@ -282,6 +285,7 @@ public sealed class LostVersions
                 ? Encoding.UTF8.GetString(key.Name.Span)
                 : await _names.FindAsync(key.Bucket),
             Key = key.Space == RegisterSpace.Objects ? Encoding.UTF8.GetString(key.Name.Span) : null,
+            Origin = FindOrigin(key, found.Value),
             Written = found.Value is null ? null : RecordDates.GetCreated(found.Value),
             LastReadable = earlier is { Kind: null, Value: { } readable } ? RecordDates.GetCreated(readable) : null,
             IsLocked = found.Value is { } value && await IsLockedAsync(key, value, cancellationToken),
@@ -296,6 +300,18 @@ public sealed class LostVersions
 
         Remedy remedy = new(reverts ? "admin lost revert" : "admin lost give-up", [version.Id]);
         return version with { Remedy = remedy with { MayReviveData = earlier.Value is not null } };
+    }
+
+    private static Guid? FindOrigin(RegisterKey key, RegisterValue? value)
+    {
+        try
+        {
+            return key.Space == RegisterSpace.Objects && value is not null ? VersionRecordCodec.DecodeFields(value.Body.Span).Origin : null;
+        }
+        catch (RecordFormatException)
+        {
+            return null;
+        }
     }
 
     private async Task<bool> HasShardAsync(IEnumerable<DataId> pieces)

@@ -20,9 +20,8 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
     /// <summary>Returns the IDs of the store's nodes that serve tables now. Null in a process that is not a node of the store.</summary>
     public Func<CancellationToken, Task<IEnumerable<string>>>? AskNodesAsync { get; init; }
 
-    /// <summary>Returns a name that no copy of the bucket has, followed by the names that the bucket may have had before.</summary>
-    public Func<CancellationToken, Task<string[]>> IdentifyBucketAsync { get; init; } =
-        static _ => Task.FromResult<string[]>(["bucket"]);
+    /// <summary>Returns an ID that no copy of the bucket has. It is empty if the store reports none.</summary>
+    public Func<CancellationToken, Task<string>> IdentifyBucketAsync { get; init; } = static _ => Task.FromResult("bucket");
 
     /// <summary>Returns a secret that is not in the bucket. Only nodes with equal secrets share results.</summary>
     public Func<byte[]> GetCacheSecret { get; init; } = static () => [];

@@ -8,7 +8,7 @@ namespace Cairn.Tables.Storage;
 /// Purpose: the tables of a copy rest. A flush, a compaction or a sweep would make the copy differ from its source, and
 /// the next run of the tool would then mix two histories.
 /// Invariant: the mark names the bucket to which a client has last written. A tool copies it like any other object, so
-/// it names another bucket in every copy.
+/// it names another bucket in every copy. Without an ID, only the metadata that a tool adds shows a copy.
 /// Concurrency: any thread. See: docs/design/tables.md.
 /// </remarks>
 internal sealed class TableHome(TableEnvironment parts)
@@ -67,13 +67,13 @@ internal sealed class TableHome(TableEnvironment parts)
             return;
         }
 
-        string name = (await parts.IdentifyBucketAsync(cancellationToken))[0];
-        if (NameIn(await parts.Store.ReadAsync(StoreKeys.Home, cancellationToken)) != name)
+        string name = await parts.IdentifyBucketAsync(cancellationToken);
+        if (!IsCurrent(await parts.Store.ReadAsync(StoreKeys.Home, cancellationToken), name))
         {
             await PutAsync(name, PutCondition.None, cancellationToken);
 
             // The put may have created the bucket, which had no ID before.
-            string created = (await parts.IdentifyBucketAsync(cancellationToken))[0];
+            string created = await parts.IdentifyBucketAsync(cancellationToken);
             if (created != name)
             {
                 await PutAsync(created, PutCondition.None, cancellationToken);
@@ -87,6 +87,8 @@ internal sealed class TableHome(TableEnvironment parts)
 
     private static string? NameIn(StoredObject? mark) => mark is null ? null : Encoding.UTF8.GetString(mark.Content);
 
+    private static bool IsCurrent(StoredObject? mark, string name) => name.Length > 0 ? NameIn(mark) == name : mark is { IsCopied: false };
+
     private async Task RefreshAsync(CancellationToken cancellationToken)
     {
         StoredObject? mark = await parts.Store.ReadAsync(StoreKeys.Home, cancellationToken);
@@ -98,17 +100,16 @@ internal sealed class TableHome(TableEnvironment parts)
             return;
         }
 
-        // Earlier releases write no mark, and a restore of one of their backups removes it. An empty mark was written
-        // together with the bucket.
-        string[] names = await parts.IdentifyBucketAsync(cancellationToken);
-        bool isHome = NameIn(mark) is { Length: > 0 } marked ? names.Contains(marked) : _isHome || !evidence.IsCopied;
+        // Earlier releases write no mark, and a restore of one of their backups removes it. Other servers report no ID.
+        string name = await parts.IdentifyBucketAsync(cancellationToken);
+        bool isHome = name.Length > 0 && NameIn(mark) is { Length: > 0 } marked ? marked == name : _isHome || !evidence.IsCopied;
         _isCopy = !isHome;
         _isHome = isHome;
-        if (isHome && NameIn(mark) != names[0])
+        if (isHome && !IsCurrent(mark, name))
         {
             try
             {
-                await PutAsync(names[0], PutCondition.Unchanged(mark?.ETag), cancellationToken);
+                await PutAsync(name, PutCondition.Unchanged(mark?.ETag), cancellationToken);
             }
             catch (TableException failure) when (failure.Error == TableError.Unavailable)
             {

@@ -77,9 +77,7 @@ public sealed class TableHost : IAsyncDisposable
             Memory = parts.Memory,
             Jobs = parts.Store?.Jobs.All ?? new JobList(TimeProvider.System, logger),
             AskNodesAsync = _client is null && parts.AskNodesAsync is { } ask ? token => ask(_model.Tables.NodeId, token) : null,
-            IdentifyBucketAsync = own is null
-                ? new RemoteBucketId(_client!, _model.Store!.Endpoint, _model.Bucket, parts.Time).ReadAsync
-                : own.IdentifyAsync,
+            IdentifyBucketAsync = own is null ? new RemoteBucketId(_client!, _model.Bucket, parts.Time).ReadAsync : own.IdentifyAsync,
             GetCacheSecret = () => _gate.Keys.Secret.Derive("result cache"),
             WriterBytes = _engine.WriterBytes,
             AllowWiderTablesAsync = (subject, token) => parts.Store?.Documents.AllowWiderSettingsAsync(subject, token) ?? default,

@@ -50,8 +50,8 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
     }
 
     /// <summary>Returns the ID of the bucket, which a restore of the whole store keeps. It is empty without a bucket.</summary>
-    public async Task<string[]> IdentifyAsync(CancellationToken cancellationToken) =>
-        [(await FindBucketAsync(cancellationToken))?.Id.ToString() ?? ""];
+    public async Task<string> IdentifyAsync(CancellationToken cancellationToken) =>
+        (await FindBucketAsync(cancellationToken))?.Id.ToString() ?? "";
 
     public async Task<bool> CopyToAsync(string key, long offset, long length, Stream destination, CancellationToken cancellationToken)
     {

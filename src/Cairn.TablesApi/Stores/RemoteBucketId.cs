@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using Cairn.Client.S3;
 using Cairn.Http.Tables;
 using Cairn.Tables;
@@ -8,19 +6,16 @@ namespace Cairn.TablesApi.Stores;
 
 /// <summary>Identifies a tables bucket that is reached over S3, so that a copy of it can be told from the original.</summary>
 /// <remarks>
-/// Purpose: Cairn reports the ID of the bucket, which the nodes of the store use too. Other servers have only an address.
+/// Purpose: Cairn reports the ID of the bucket, which the nodes of the store use too. Other servers report none.
 /// Concurrency: one caller.
 /// </remarks>
-internal sealed class RemoteBucketId(S3Client client, Uri endpoint, string bucket, TimeProvider time)
+internal sealed class RemoteBucketId(S3Client client, string bucket, TimeProvider time)
 {
-    private readonly string _address =
-        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{endpoint.Host}:{endpoint.Port}/{bucket}")));
-
     // During a rolling update, only some nodes of the store report it.
-    private string? _reported;
+    private string _reported = "";
 
     /// <inheritdoc cref="Tables.Storage.TableEnvironment.IdentifyBucketAsync"/>
-    public async Task<string[]> ReadAsync(CancellationToken cancellationToken)
+    public async Task<string> ReadAsync(CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = new(TimeSpan.FromSeconds(WatchedStore.TimeoutSeconds), time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
@@ -44,6 +39,6 @@ internal sealed class RemoteBucketId(S3Client client, Uri endpoint, string bucke
             throw new TableException(TableError.Unavailable, $"The store cannot be used: {failure.Message}", failure);
         }
 
-        return _reported is null ? [_address] : [_reported, _address];
+        return _reported;
     }
 }

@@ -36,7 +36,10 @@ internal sealed class S3TableStore(S3Client client, string bucket) : ITableStore
 
         using MemoryStream content = new();
         await found.Content.CopyToAsync(content, cancellationToken);
-        return new StoredObject(content.ToArray(), found.Description.ETag);
+
+        // Mirrors and replication rules add metadata, and Cairn tells a migrated object.
+        bool isCopied = found.Description.Metadata.Count > 0 || found.FindHeader("x-cairn-has-foreign-etag") is not null;
+        return new StoredObject(content.ToArray(), found.Description.ETag) { IsCopied = isCopied };
     }
 
     public async Task<bool> CopyToAsync(string key, long offset, long length, Stream destination, CancellationToken cancellationToken)
@@ -118,7 +121,10 @@ internal sealed class S3TableStore(S3Client client, string bucket) : ITableStore
     {
         try
         {
-            return await client.GetObjectAsync(bucket, key, range, cancellationToken);
+            return await (range is null
+                ? client.OpenObjectAsync(
+                    new S3Request(HttpMethod.Get, bucket, key).WithHeaders([new("x-cairn-for-copy", "true")]), cancellationToken)
+                : client.GetObjectAsync(bucket, key, range, cancellationToken));
         }
         catch (S3Exception failure) when (IsAbsence(failure))
         {

@@ -1,6 +1,7 @@
 using Cairn.Backup.Files;
 using Cairn.Backup.Format;
 using Cairn.Client.Admin;
+using Cairn.Client.S3;
 using Cairn.FunctionalTests.Damage;
 using Cairn.FunctionalTests.Recovery;
 using Xunit;
@@ -52,6 +53,58 @@ public sealed class NewerCopyTests
         await PutAsync(pair.Source, "created", "wednesday");
         await WaitForAsync(pair.Target, "created=wednesday same=monday");
         await pair.WaitForStatusAsync("ok");
+    }
+
+    [Fact]
+    public async Task A_restored_store_keeps_a_later_import_and_later_tags()
+    {
+        await using ReplicatedPair pair = await StartAsync();
+        await RestoreAsync(pair, Deletes, async () =>
+        {
+            S3Request import = new S3Request(HttpMethod.Put, Bucket, "imported") { Body = "old"u8.ToArray() }.With("versionId", "null")
+                .WithHeaders([new("x-minio-source-replication-request", "true"), new("x-minio-source-mtime", "2020-01-01T00:00:00Z")]);
+            using HttpResponseMessage imported = await pair.Source.Client.SendRequestAsync(import, Token);
+            byte[] tags = "<Tagging><TagSet><Tag><Key>a</Key><Value>b</Value></Tag></TagSet></Tagging>"u8.ToArray();
+            using HttpResponseMessage tagged = await pair.Source.Client.SendRequestAsync(
+                new S3Request(HttpMethod.Put, Bucket, "changed") { Body = tags }.With("tagging", ""), Token);
+            await Waiting.UntilAsync(async () => (await pair.ReportAsync()).SentVersions == 4 ? null : "Some are not sent.");
+            Assert.Equal(2020, (await pair.Source.Client.DescribeObjectAsync(Bucket, "imported", Token))!.ModifiedAt!.Value.Year);
+        });
+
+        await pair.ResyncAsync();
+        await pair.WaitForStatusAsync("failing changed imported");
+        Assert.Equal("changed=monday imported=old same=monday", await ReadAsync(pair.Target));
+        Assert.Single(await pair.Target.Client.ReadTagsAsync(Bucket, "changed", Token));
+    }
+
+    [Fact]
+    public async Task Keys_are_held_again_when_a_rule_covers_them_again()
+    {
+        await using ReplicatedPair pair = await StartAsync();
+        await RestoreAsync(pair, Deletes, () => WriteTuesdayAsync(pair));
+        await pair.WaitForStatusAsync("failing changed created");
+
+        await ConnectAsync(pair.Source, pair.Target, "<Filter><Prefix>same</Prefix></Filter>");
+        await pair.WaitForStatusAsync("ok");
+        await ConnectAsync(pair.Source, pair.Target, Deletes);
+        await pair.WaitForStatusAsync("failing changed created");
+    }
+
+    [Fact]
+    public async Task A_restored_store_sends_what_still_waited_but_nothing_older_than_its_target()
+    {
+        await using ReplicatedPair pair = await StartAsync();
+        await PutAsync(pair.Source, "existing", "sunday");
+        await ConnectAsync(pair.Source, pair.Target, "");
+        await PutAsync(pair.Source, "waiting", "monday");
+        await Waiting.UntilAsync(async () =>
+            await pair.Target.Client.DescribeObjectAsync(Bucket, "waiting", Token) is null ? "The object is not sent." : null);
+        await pair.WaitForStatusAsync("ok");
+        await BackUpAndRestoreAsync(pair, () => pair.Target.Client.DeleteObjectsAsync(Bucket, ["existing", "waiting"], Token));
+
+        await WaitForAsync(pair.Target, "waiting=monday");
+        await pair.WaitForStatusAsync("ok");
+        Assert.Equal("waiting=monday", await ReadAsync(pair.Target));
     }
 
     [Fact]
@@ -152,8 +205,13 @@ public sealed class NewerCopyTests
 
     private static async Task RestoreAsync(ReplicatedPair pair, string elements, Func<Task> afterBackup)
     {
-        BucketArchive archive = new(new FolderFiles($"{pair.Root}/backup"), new BackupKey(new byte[32]), BucketArchive.WholeStore);
         await WriteMondayAsync(pair, elements);
+        await BackUpAndRestoreAsync(pair, afterBackup);
+    }
+
+    private static async Task BackUpAndRestoreAsync(ReplicatedPair pair, Func<Task> afterBackup)
+    {
+        BucketArchive archive = new(new FolderFiles($"{pair.Root}/backup"), new BackupKey(new byte[32]), BucketArchive.WholeStore);
         await pair.Source.BackUpAsync(archive);
         await afterBackup();
         await pair.Source.DisposeAsync();

@@ -51,6 +51,7 @@ public sealed class TableStoreTests(S3Server server)
     [InlineData(false, true)]
     [InlineData(true, true)]
     [InlineData(false, false)]
+    [InlineData(true, false)]
     public async Task A_copy_is_told_from_the_original_that_a_separate_process_shares(bool isOverS3, bool hasMark)
     {
         (string, string)[] overS3 = [.. TestTables.OverS3(server.Address), .. TestTables.Keys];
@@ -64,7 +65,7 @@ public sealed class TableStoreTests(S3Server server)
                 await server.Client.CopyObjectAsync(new()
                 {
                     SourceBucket = first.Bucket, SourceKey = item.Key, DestinationBucket = bucket, DestinationKey = item.Key,
-                    MetadataDirective = S3MetadataDirective.REPLACE, ContentType = "binary/octet-stream",
+                    MetadataDirective = S3MetadataDirective.REPLACE, Metadata = { ["tool"] = "mirror" },
                 });
             }
         }

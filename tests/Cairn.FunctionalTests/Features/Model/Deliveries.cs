@@ -1,5 +1,8 @@
 using Cairn.Client.Admin;
+using Cairn.Delivery.Replication;
 using Cairn.FunctionalTests.Damage;
+using Cairn.Objects;
+using Cairn.Objects.Store;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Features.Model;
@@ -38,6 +41,17 @@ internal static class Deliveries
         far.Outbox.EndDelivery(far.Outbox.Arn is null ? [] : [.. atFar.Keys, .. named[1]]);
     }
 
+    /// <summary>The state "failing" hides a listing, so the checkpoint is asked.</summary>
+    private static async Task<bool> IsListingAsync(ModelStore store)
+    {
+        ObjectStore objects = store.Node.Parts.Store;
+        RemoteTarget target =
+            Assert.Single((await RemoteTargets.FindAllAsync(objects, default)).Demand(), one => one.Arn == store.Outbox.Arn);
+        var state =
+            ReplicationCheckpoint.Of((await objects.Documents.ReadAsync(ReplicationCheckpoint.NameOf(target.Id), default)).Document);
+        return state.IsListing || state.Resyncs != target.Resyncs || state.Rules.Length == 0;
+    }
+
     /// <returns>The keys that the status names as not sent.</returns>
     private static async Task<string[]> AwaitStatusAsync(FeatureRun run, ModelStore store)
     {
@@ -49,8 +63,9 @@ internal static class Deliveries
         RemoteTargetReport report = null!;
         await Waiting.UntilAsync(async () =>
         {
+            bool isListing = await IsListingAsync(store);
             report = Assert.Single(await store.Admin.ListRemoteTargetsAsync(default), target => target.Arn == store.Outbox.Arn);
-            bool isDone = report is { State: not ("listing" or "unused"), Error: null, WaitingSince: null };
+            bool isDone = !isListing && report is { State: not ("listing" or "unused"), Error: null, WaitingSince: null };
             return isDone ? null : $"{store}: replication does not catch up: {report}";
         });
         run.Log($"      {store}: {report.State} {string.Join(' ', report.Refused)} {string.Join(' ', report.HeldKeys)}");

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Text.RegularExpressions;
 using Cairn.Admin.Minio;
 using Cairn.Admin.Routing;
-using Cairn.Cli;
+using Cairn.Cli.Commands;
 using Cairn.S3.Routing;
 using Cairn.Server.Commands;
 using Cairn.SystemTests.Harness;
