@@ -244,7 +244,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
             string key = rule.KeyAtTarget(from);
 
             // If this node stalls while it asks, another node may replicate a new object. So the key is read again before the delete.
-            if ((await AskAsync(attempt, key, cancellationToken)).OwnMark is not null
+            if (await AskAsync(attempt, key, cancellationToken) is { OwnMark: not null, IsWhole: true }
                 && await FindAsync(from, null, cancellationToken) is not { IsDeleteMarker: false })
             {
                 using CancellationTokenSource limit = StartTimeout(cancellationToken);

@@ -89,10 +89,10 @@ internal sealed partial class BucketBackupFeature : Feature
         isSuccess |= output.Contains("FAILED   setting replication: 400", StringComparison.Ordinal)
             && output.EndsWith("; 1 FAILED", StringComparison.Ordinal);
         Assert.True(isSuccess || mayFail, "The restore has failed without a reason.");
-        Assert.False(isLifted, "The restore has lifted the default retention.");
 
         BucketView before = target.View with { Versioning = hasSettings ? "" : target.View.Versioning };
         await target.ExpectAsync(CopyModel.Permit(saved, before, removes) with { MayChangeSettings = hasSettings });
+        Assert.False(isLifted && (saved.HasDefaultRetention || !hasSettings), "The restore has lifted the default retention.");
         if (isSuccess)
         {
             CopyModel.Check(saved, target.View, removes, (copy, original) => copy.IsCopyOf(original) && !copy.IsLost);

@@ -17,7 +17,6 @@ public sealed class FreshSeedTests
     {
         int count = int.Parse(Environment.GetEnvironmentVariable("CAIRN_FEATURE_SEEDS") ?? $"{DefaultSeeds}", CultureInfo.InvariantCulture);
         FeatureSweep sweep = new();
-        if (Environment.GetEnvironmentVariable("SEED_LIST") is { } list) { await sweep.RunAsync(list.Split(',').Select(ulong.Parse)); return; }
         await sweep.RunAsync(Enumerable.Range(0, count).Select(index => FreshSeeds.First + (ulong)index));
         Assert.True(
             count < DefaultSeeds || sweep.MissingPairs.Length == 0, $"No seed has covered {string.Join(", ", sweep.MissingPairs)}.");

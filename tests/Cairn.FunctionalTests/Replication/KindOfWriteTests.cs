@@ -42,6 +42,25 @@ public sealed class KindOfWriteTests
     }
 
     [Fact]
+    public async Task A_delete_spares_a_replica_that_a_client_has_edited()
+    {
+        await using ReplicatedPair pair = await StartAsync();
+        await ConnectAsync(pair.Source, pair.Target, Deletes);
+        await PutAsync(pair.Source, "edited", "draft");
+        await PutAsync(pair.Source, "untouched", "draft");
+        await WaitForAsync(pair.Target, "edited=draft untouched=draft");
+        string mark = (await pair.Target.Client.DescribeObjectAsync(Bucket, "edited", Token))!.Metadata["cairn-replica"];
+        await PutAsync(pair.Target, "edited", "final", new KeyValuePair<string, string>(ReplicaHeaders.Mark, mark));
+
+        await pair.Source.Client.DeleteObjectAsync(Bucket, "edited", Token);
+        await pair.Source.Client.DeleteObjectAsync(Bucket, "untouched", Token);
+
+        await WaitForAsync(pair.Target, "edited=final");
+        await pair.WaitForStatusAsync("ok");
+        Assert.Equal("edited=final", await ReadAsync(pair.Target));
+    }
+
+    [Fact]
     public async Task A_transition_sends_nothing_but_a_change_of_tags_does()
     {
         await using ReplicatedPair pair = await StartAsync();

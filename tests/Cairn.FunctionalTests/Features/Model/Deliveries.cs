@@ -22,6 +22,10 @@ internal static class Deliveries
         foreach (ModelStore store in run.Stores)
         {
             await QuotasFeature.LiftAsync(run, store);
+            foreach (SeenVersion own in run.GetOther(store).View.CurrentObjects)
+            {
+                await ClientWrite.AwaitNewSecondAsync(store, own.Key, own.Write);
+            }
         }
 
         await Task.WhenAll(run.Stores.Select(store => store.AwaitLogAsync()));

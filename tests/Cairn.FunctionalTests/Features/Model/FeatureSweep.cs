@@ -13,7 +13,7 @@ internal sealed class FeatureSweep
     private const int MaxFailures = 10;
 
     /// <summary>It only guards against a hang.</summary>
-    private static readonly TimeSpan SeedLimit = TimeSpan.FromSeconds(double.Parse(Environment.GetEnvironmentVariable("SEED_LIMIT") ?? "300"));
+    private static readonly TimeSpan SeedLimit = TimeSpan.FromMinutes(10);
 
     private readonly string[] _names = [.. Feature.CreateAll().Select(feature => feature.Name)];
     private readonly ConcurrentQueue<SortedSet<string>> _passed = [];

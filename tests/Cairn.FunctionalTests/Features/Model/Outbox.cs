@@ -21,6 +21,9 @@ internal sealed class Outbox
     /// <summary>The replicas that the target has received, each with the ARN under which it was sent.</summary>
     private readonly Dictionary<S3ListedVersion, string?> _sent = [];
 
+    /// <summary>The contents of those replicas. A client's copy of a replica onto its own key is deleted like the replica.</summary>
+    private readonly HashSet<(string Key, int? Write)> _sentWrites = [];
+
     /// <summary>The versions of this store that are replicas.</summary>
     private readonly HashSet<S3ListedVersion> _received = [];
 
@@ -139,13 +142,14 @@ internal sealed class Outbox
         // The other direction can delete the source's object first.
         return copies.WithDeletes(target, key => SendsDeletes && changed.Contains(key)
             && (source.FindCurrent(key) is null || reverse._changed.Contains(key))
-            && (target[key].Any(held => _sent.ContainsKey(held.Listed)) || source[key].Any(IsSent)));
+            && (target[key].Any(held => _sentWrites.Contains((key, held.Write))) || source[key].Any(IsSent)));
     }
 
     /// <summary>Checks a delivery that the status has reported as complete, except for the keys that it names.</summary>
     public void CheckDelivery(BucketView source, Difference target, Outbox reverse, ICollection<string> named)
     {
         Array.ForEach(target.Added, added => _sent[added.Listed] = Arn);
+        _sentWrites.UnionWith(target.Added.Select(added => (added.Key, added.Write)));
         foreach (SeenVersion newer in _newer.Values.Where(newer => target.Before.FindCurrent(newer.Key)?.Listed == newer.Listed))
         {
             Assert.True(
