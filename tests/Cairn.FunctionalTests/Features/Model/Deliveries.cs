@@ -1,7 +1,6 @@
 using Cairn.Client.Admin;
 using Cairn.Delivery.Replication;
 using Cairn.FunctionalTests.Damage;
-using Cairn.Objects;
 using Cairn.Objects.Store;
 using Xunit;
 
