@@ -96,7 +96,11 @@ public sealed class ForeignTableTests
         string data = $"{(await engine.CreateAsync("t"))["metadata"]!["location"]}/data/";
         DataFile used = await engine.PutModelFileAsync($"{data}used.parquet");
         await engine.PutModelFileAsync($"{data}unused.parquet");
-        await engine.CommitAsync("t", used with { Path = $"{data}/used.parquet" });
+
+        // The engine of the test commits only a file that exists under the very key of its path.
+        DataFile misspelled = await engine.PutModelFileAsync($"{data}/used.parquet");
+        await engine.CommitAsync("t", misspelled);
+        await _bucket.DeleteAsync(misspelled.Key, default);
         await engine.UpdateAsync("t", Enable);
         _world.Root.Time.Skew = node.Process.Time.Skew = TimeSpan.FromDays(6);
         await _world.DelayAsync(TimeSpan.FromHours(13));

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Queries;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Transactions;
@@ -119,9 +120,10 @@ public sealed class RestoredTableTests
         TableException refusal = await Assert.ThrowsAsync<TableException>(() => Node.RunAsync(async tables =>
         {
             await using TableSession session = tables.OpenSession();
-            (await session.ExecuteAsync(new("INSERT INTO t FROM t", TableAccess.Full), default)).Dispose();
+            QueryRequest insert = new("INSERT INTO t FROM t", TableAccess.Full);
+            (await session.ExecuteAsync(insert, default)).Dispose();
             await _copy.MirrorAsync(_bucket, removes);
-            await session.CommitAsync(null, default);
+            await session.CommitAsync(insert, default);
         }));
         Assert.Equal(SqlCondition.SerializationFailure, refusal.Condition);
         await ExpectAsync(Node, "saved");

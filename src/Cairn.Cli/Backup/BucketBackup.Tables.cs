@@ -40,10 +40,8 @@ internal sealed partial class BucketBackup
         foreach (string key in torn.Select(id => StoreKeys.Roots + id).Order(StringComparer.Ordinal))
         {
             await MoveToAsync(new KeyRange(key, key + '\0'));
-            if (await new Catalogue(archive, _run.Layers).FindAsync(key, cancellationToken) is { } history)
-            {
-                await draft.AddAsync(WithdrawRoot(history), cancellationToken);
-            }
+            KeyHistory? history = await new Catalogue(archive, _run.Layers).FindAsync(key, cancellationToken);
+            await draft.AddAsync(WithdrawRoot(history ?? new KeyHistory(key, [])), cancellationToken);
         }
 
         return draft;
@@ -119,15 +117,14 @@ internal sealed partial class BucketBackup
     /// <summary>Replaces the saved root by a problem, so that a restore names the table instead of writing a broken one.</summary>
     private KeyHistory WithdrawRoot(KeyHistory history)
     {
-        int current = Array.FindLastIndex(history.Versions, version => version.Until is null);
-        if (current < 0)
+        SavedVersion problem = new("null", start, false, 0, "", start, [], []) { Problem = TornTable };
+        SavedVersion[] versions = [.. history.Versions];
+        if (Array.FindLastIndex(versions, version => version.Until is null) is >= 0 and int current)
         {
-            return history;
+            problem = versions[current] with { ETag = "", Blocks = [], From = start, Problem = TornTable };
+            versions[current] = versions[current] with { Until = start };
         }
 
-        SavedVersion[] versions = [.. history.Versions];
-        SavedVersion problem = versions[current] with { ETag = "", Blocks = [], From = start, Problem = TornTable };
-        versions[current] = versions[current] with { Until = start };
         return history with { Versions = [.. versions, problem] };
     }
 }

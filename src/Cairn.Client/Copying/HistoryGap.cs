@@ -12,6 +12,9 @@ public readonly record struct HistoryGap(DateTimeOffset? From, DateTimeOffset Un
     {
         // Many servers round their dates down to a second.
         DateTimeOffset latest = copied.Millisecond == 0 ? copied.AddSeconds(1) : copied;
-        return copied < Until && !(latest < From) && (original is null || (original < Until && original <= latest));
+
+        // Only an import has a date before its bucket was created.
+        DateTimeOffset end = From is null ? DateTimeOffset.FromUnixTimeSeconds(Until.ToUnixTimeSeconds()) : Until;
+        return copied < Until && !(latest < From) && (original is null || (original < end && original <= latest));
     }
 }

@@ -37,10 +37,25 @@ public sealed class TableLoads
     public async Task<LoadReceipt> LoadAsync(
         string table, IReadOnlyList<ColumnDeclaration> columns, IAsyncEnumerable<RowInput> rows, CancellationToken cancellationToken)
     {
+        TableName name = TableName.Parse(table);
+        try
+        {
+            return await LoadAsync(name, columns, rows, cancellationToken);
+        }
+        catch (FileGoneException)
+        {
+            // A restore of the bucket has removed the snapshot that the load began with. The rows cannot be read a second time.
+            throw Changed(name);
+        }
+    }
+
+    private async Task<LoadReceipt> LoadAsync(
+        TableName table, IReadOnlyList<ColumnDeclaration> columns, IAsyncEnumerable<RowInput> rows, CancellationToken cancellationToken)
+    {
         // One more piece is being filled, and a buffer can be twice as large as its content.
         long bufferBytes = 2 * (PiecesAtOnce + 1) * _core.Parts.ScaleJob(PieceBytes);
         using MemoryLease memory = await _core.Parts.ReserveAsync(bufferBytes, cancellationToken);
-        TableState planned = await PrepareAsync(TableName.Parse(table), columns, cancellationToken), state = planned;
+        TableState planned = await PrepareAsync(table, columns, cancellationToken), state = planned;
         List<DataFile> files = [];
         ArrayBufferWriter<byte> filling = new();
         Queue<(Task<IReadOnlyList<DataFile>> Files, ArrayBufferWriter<byte> Buffer)> writing = [];

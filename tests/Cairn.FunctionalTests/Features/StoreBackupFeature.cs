@@ -26,7 +26,20 @@ internal sealed class StoreBackupFeature : Feature
             return false;
         }
 
+        // Chance alone rarely puts a delivery on both sides of a restore.
+        bool delivers = Home.Outbox.Arn is not null && Run.Chance(50);
+        if (delivers)
+        {
+            await new ClientWrite(Run, Home).SendAsync();
+            await Deliveries.RunAsync(Run);
+        }
+
         await RestoreAsync(Run.Pick([.. _points]));
+        if (delivers)
+        {
+            await Deliveries.RunAsync(Run);
+        }
+
         return true;
     }
 

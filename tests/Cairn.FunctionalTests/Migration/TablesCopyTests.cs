@@ -75,11 +75,12 @@ public sealed class TablesCopyTests(S3Server server, OldStore old) : IClassFixtu
     {
         _racesLeft = 1;
         BackupRun first = await BackUpAsync(DateTimeOffset.UtcNow.AddMinutes(-2), failures: 0);
+        await FlushRowAsync();
         _racesLeft = 1;
         await BackUpAsync(DateTimeOffset.UtcNow.AddMinutes(-1), failures: 0);
 
         Assert.Equal(0, await RestoreAsync(time: null));
-        Assert.Equal(3, await CountRowsAsync());
+        Assert.Equal(4, await CountRowsAsync());
         Assert.Equal(0, await RestoreAsync(first.Time));
         Assert.Equal(2, await CountRowsAsync());
     }

@@ -7,6 +7,7 @@ using Cairn.Cli.Remote;
 using Cairn.Client.Admin;
 using Cairn.Client.Copying;
 using Cairn.Client.S3;
+using Cairn.FunctionalTests.Damage;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Recovery;
@@ -131,6 +132,10 @@ public sealed class MirrorHoldTests : IAsyncLifetime
     {
         _source = await StartAsync();
         await _source.RestoreAsync(archive);
+
+        // Dates have whole seconds, and a write from the second in which the restore ends may be older than it.
+        long second = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+        await Waiting.UntilAsync(() => Task.FromResult(DateTimeOffset.UtcNow.ToUnixTimeSeconds() > second ? null : "The clock stands."));
     }
 
     private BucketMirror Open(TextWriter output, bool holdsBack)
