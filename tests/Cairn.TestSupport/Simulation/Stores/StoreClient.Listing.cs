@@ -156,7 +156,8 @@ internal sealed partial class StoreClient
 
     private void AssertListingError(ObjectError error)
     {
-        if (error != ObjectError.ReadQuorumLost)
+        // Like a read, a listing may have to settle a value, and then names full drives as the cause of a lost quorum.
+        if (error is not (ObjectError.ReadQuorumLost or ObjectError.StorageFull))
         {
             throw _world.Fail($"A listing answers {error}, which makes no sense.");
         }
