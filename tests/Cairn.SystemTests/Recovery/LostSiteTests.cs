@@ -12,6 +12,7 @@ public sealed class LostSiteTests
         + "<Destination><Bucket>arn:aws:s3:::copies</Bucket></Destination></Rule></ReplicationConfiguration>";
 
     [Fact]
+    [Nodes(2)]
     public async Task Every_write_that_the_backup_or_the_replica_has_returns()
     {
         using ScratchFolder scratch = new();
@@ -67,6 +68,6 @@ public sealed class LostSiteTests
 
     private static async Task<string> RunAsync(ProcessNode node, string commands) => (await Runbook.RunAsync(
         node,
-        $"export CAIRN_ENDPOINT={node.Endpoint} TARGET_ACCESS_KEY_ID=$CAIRN_ROOT_USER TARGET_SECRET_ACCESS_KEY=$CAIRN_ROOT_PASSWORD\n"
-            + commands)).EnsureSuccess().Output;
+        "export TARGET_ACCESS_KEY_ID=$CAIRN_ROOT_USER TARGET_SECRET_ACCESS_KEY=$CAIRN_ROOT_PASSWORD\n"
+            + $"cairn() {{ command cairn \"$@\" --endpoint {node.Endpoint}; }}\n{commands}")).EnsureSuccess().Output;
 }
