@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using Cairn.Primitives.Memory;
@@ -31,7 +33,7 @@ public sealed class BatchTarget : IDisposable
     private readonly TableQueries _queries;
     private readonly MemoryLease _memory;
     private readonly int[] _key;
-    private HashSet<int>? _hashes;
+    private HashSet<ulong>? _hashes;
 
     /// <summary>If not all keys were read, the first column of the least one that was.</summary>
     private string? _floor;
@@ -123,7 +125,8 @@ public sealed class BatchTarget : IDisposable
             : null;
     }
 
-    private static int HashOf(IEnumerable<string?> key) => string.Join('\0', key).GetHashCode(StringComparison.Ordinal);
+    /// <summary>With 32 bits, one batch of 12,000 rows in sixty would have a false alarm.</summary>
+    private static ulong HashOf(IEnumerable<string?> key) => XxHash3.HashToUInt64(MemoryMarshal.AsBytes(string.Join('\0', key).AsSpan()));
 
     /// <summary>
     /// The engine orders text by its UTF-8 bytes, which agrees with .NET if one of the two texts is ASCII.
@@ -136,7 +139,7 @@ public sealed class BatchTarget : IDisposable
         _ => Ascii.IsValid(value) && string.CompareOrdinal(value, _floor) > 0,
     };
 
-    private async Task<HashSet<int>> ReadKeysAsync(TableAccess access, CancellationToken cancellationToken)
+    private async Task<HashSet<ulong>> ReadKeysAsync(TableAccess access, CancellationToken cancellationToken)
     {
         string[] names = [.. _key.Select(place => $"t.{SqlText.Name(Columns[place].Name)}")];
         string sql = $"SELECT [{SqlText.List(names.Select(name => $"{name}::VARCHAR"))}] AS cells "
@@ -144,7 +147,7 @@ public sealed class BatchTarget : IDisposable
         using QueryOutput output =
             await _queries.ExportAsync(new(sql, access), ResultFormat.JsonLines, cancellationToken);
         using StreamReader lines = new(output.Content, leaveOpen: true);
-        HashSet<int> hashes = [];
+        HashSet<ulong> hashes = [];
         int count = 0;
         string? least = null;
         while (await lines.ReadLineAsync(cancellationToken) is { } line)
