@@ -32,6 +32,9 @@ public sealed record LocalDriveOptions
     /// <summary>Returns the percentage of a busy disk for the drive's sweeps. A node passes its setting.</summary>
     public Func<int> GetBackgroundShare { get; init; } = static () => 10;
 
+    /// <summary>Returns <see cref="Registers.ChangeNote.Origin"/> for the body of a value, which a drive cannot decode itself.</summary>
+    public Func<ReadOnlyMemory<byte>, Guid> FindOrigin { get; init; } = static _ => Guid.Empty;
+
     /// <summary>The number of bytes that a drive of this size reserves for deletes.</summary>
     public long ReserveOf(long totalBytes) => Math.Max(ReserveBytes, totalBytes / 100 * ReservePercent);
 

@@ -162,7 +162,7 @@ internal static class ChangeOperations
         Kind = change.IsRemoval ? "remove" : change.IsDeleteMarker ? "delete-marker" : "put",
         Bucket = bucket,
         Key = change.Key,
-        Version = change.Version.ToString(),
+        Version = change.VersionName,
         Ballot = change.Ballot.ToString(),
     };
 }

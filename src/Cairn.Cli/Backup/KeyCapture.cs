@@ -137,7 +137,7 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
     }
 
     /// <summary>The times of the changes, by their kind and by the version id that S3 shows.</summary>
-    /// <remarks>The log knows a version from another store by an internal id, which ends with the last 16 digits of its UUID.</remarks>
+    /// <remarks>Release 0.4.0 reports a migrated version by an internal ID, which ends with the last 16 digits of its UUID.</remarks>
     private ILookup<(string Kind, string Id), DateTimeOffset> IndexChanges(KeyPair pair, IReadOnlyList<ChangeReport> changes)
     {
         const int SharedDigits = 16;

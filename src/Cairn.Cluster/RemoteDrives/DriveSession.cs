@@ -275,11 +275,13 @@ internal sealed partial class DriveSession : IServiceSession
         return Answer(drive, page, DriveRequestCodec.WriteMissed);
     }
 
-    private static async ValueTask<CallReply> ListNotesAsync(
-        IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
+    private async ValueTask<CallReply> ListNotesAsync(IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
     {
         (Ballot after, int limit) = Read(body, DriveRequestCodec.ReadListNotes);
-        return Answer(drive, await drive.ListNotesAsync(after, Math.Min(limit, MaxNotes), token), DriveRequestCodec.WriteNotes);
+        return Answer(
+            drive,
+            await drive.ListNotesAsync(after, Math.Min(limit, MaxNotes), token),
+            (frame, notes) => DriveRequestCodec.WriteNotes(frame, notes, _peer.Version));
     }
 
     private async ValueTask<CallReply> StatAsync(IDrive drive, CancellationToken token) => Answer(

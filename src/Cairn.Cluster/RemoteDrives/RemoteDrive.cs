@@ -347,9 +347,10 @@ public sealed partial class RemoteDrive : IDrive
     public async ValueTask<DriveFault> AddNotesAsync(IReadOnlyList<ChangeNote> notes, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(notes);
+        LinkSession? session = CallSession;
         Frame frame = Request(DriveCallKind.AddNotes, notes.Count * RequestCapacity / 4);
-        DriveRequestCodec.WriteNotes(frame, notes);
-        return await TryCallForFaultAsync(CallSession, frame, cancellationToken);
+        DriveRequestCodec.WriteNotes(frame, notes, session?.Version ?? 0);
+        return await TryCallForFaultAsync(session, frame, cancellationToken);
     }
 
     public async ValueTask<DriveFault> ClearNotesAsync(IReadOnlyList<Ballot> changes, CancellationToken cancellationToken)

@@ -70,7 +70,7 @@ public static class EventRecord
         JsonObject described = new() { ["key"] = key, ["sequencer"] = told.Change.Ballot.ToString().ToUpperInvariant() };
         if (!told.Change.Version.IsNull)
         {
-            described["versionId"] = told.Version?.VersionName ?? told.Change.Version.ToString();
+            described["versionId"] = told.Version?.VersionName ?? told.Change.VersionName;
         }
 
         if (told is { Version: { IsDeleteMarker: false } version, Change.IsDeleteMarker: false })

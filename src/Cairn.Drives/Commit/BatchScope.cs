@@ -298,8 +298,11 @@ internal sealed class BatchScope(
         }
         else
         {
-            byte[] key = NoteRow.Key(note.Ballot);
-            Put(IndexFamily.System, key, NoteRow.Encode(key, note));
+            foreach ((byte[] key, byte[] row) in NoteRow.RowsOf(note))
+            {
+                Put(IndexFamily.System, key, row);
+            }
+
             _notes.Add(note);
         }
     }
@@ -309,6 +312,7 @@ internal sealed class BatchScope(
         if (!notes.Bundles.TryClear(change))
         {
             Delete(IndexFamily.System, NoteRow.Key(change));
+            Delete(IndexFamily.System, NoteRow.OriginKey(change));
             _notes.Add(new ChangeNote(default, default, change, ChangeKind.None));
         }
     }

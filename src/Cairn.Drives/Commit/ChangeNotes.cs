@@ -149,14 +149,22 @@ internal sealed class ChangeNotes(IDriveIndex index, NoteBundles bundles)
         using IIndexCursor cursor = index.OpenCursor(IndexFamily.System, NoteRow.LowerBound(after), NoteRow.UpperBound);
         while (cursor.MoveNext())
         {
-            if (found.Count == limit)
+            bool isOrigin = NoteRow.IsOriginKey(cursor.Key);
+            if (found.Count == limit && !isOrigin)
             {
                 return false;
             }
 
             try
             {
-                found.Add(NoteRow.Decode(cursor.Key, cursor.Value.ToArray()));
+                if (!isOrigin)
+                {
+                    found.Add(NoteRow.Decode(cursor.Key, cursor.Value.ToArray()));
+                }
+                else if (found is [.., var last] && last.Ballot == NoteRow.BallotOf(cursor.Key))
+                {
+                    found[^1] = last with { Origin = NoteRow.DecodeOrigin(cursor.Key, cursor.Value.ToArray()) };
+                }
             }
             catch (DriveIoException e) when (e.Fault == DriveFault.Corrupt)
             {

@@ -9,7 +9,7 @@ namespace Cairn.Drives.Commit;
 /// Marks a value as committed, drops the entries that it supersedes, records in the journal which drives missed it, and
 /// adds a note for the change log.
 /// </summary>
-internal sealed class CommitOperation(CommitRequest request) : FaultOperation
+internal sealed class CommitOperation(CommitRequest request, Func<ReadOnlyMemory<byte>, Guid> findOrigin) : FaultOperation
 {
     public override RegisterKey? Register => request.Key;
 
@@ -49,9 +49,19 @@ internal sealed class CommitOperation(CommitRequest request) : FaultOperation
         await register.SaveAsync();
         if (request.Noted != ChangeKind.None)
         {
-            scope.AddNote(new ChangeNote(request.Key, request.Slot, request.Ballot, request.Noted));
+            scope.AddNote(new ChangeNote(request.Key, request.Slot, request.Ballot, request.Noted)
+            {
+                Origin = FindOrigin(entry, superseded),
+            });
         }
     }
+
+    // A version that this very write creates has no origin. A tombstone has no body, so the value that it removes is asked.
+    private Guid FindOrigin(StoredEntry entry, StoredEntry[] superseded) =>
+        request.Slot.IsNull || request.Slot.Birth == request.Ballot ? Guid.Empty
+        : (entry.Value.IsRemoved ? Array.Find(superseded, lower => !lower.Value.IsRemoved) : entry) is { } version
+            ? findOrigin(version.Value.Body)
+            : Guid.Empty;
 
     private async ValueTask JournalAsync(BatchScope scope)
     {

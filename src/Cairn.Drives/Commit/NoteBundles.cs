@@ -77,7 +77,7 @@ internal sealed class NoteBundles
     /// <returns>False if the note needs a row of its own.</returns>
     public bool TryAdd(ChangeNote note)
     {
-        if (_isDamaged || _notes.Count + _fresh.Count >= MostNotes)
+        if (_isDamaged || note.HasOrigin || _notes.Count + _fresh.Count >= MostNotes)
         {
             return false;
         }

@@ -171,7 +171,7 @@ public sealed class LocalDrive : IDrive
     public ValueTask<DriveFault> CommitAsync(CommitRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
-        return SubmitAsync(new CommitOperation(request), cancellationToken);
+        return SubmitAsync(new CommitOperation(request, _parts.Options.FindOrigin), cancellationToken);
     }
 
     public ValueTask<DriveFault> ForgetAsync(

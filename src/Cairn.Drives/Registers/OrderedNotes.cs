@@ -15,7 +15,9 @@ public static class OrderedNotes
         for (int l = 0, r = 0; l < left.Count || r < right.Count;)
         {
             int order = l == left.Count ? 1 : r == right.Count ? -1 : left[l].Ballot.CompareTo(right[r].Ballot);
-            both.Add(order <= 0 ? left[l] : right[r]);
+
+            // A drive that had missed a version cannot name its origin when it is removed.
+            both.Add(order < 0 || (order == 0 && !right[r].HasOrigin) ? left[l] : right[r]);
             (l, r) = (order <= 0 ? l + 1 : l, order >= 0 ? r + 1 : r);
         }
 

@@ -371,6 +371,7 @@ public sealed class ChangeLog
         Bucket = change.Key.Bucket,
         Key = Encoding.UTF8.GetString(change.Key.Name.Span),
         Version = change.Slot,
+        Origin = change.HasOrigin ? change.Origin : null,
         Ballot = change.Ballot,
         Time = _engine.Clock.DateOf(change.Ballot),
         IsRemoval = change.Kind == ChangeKind.Removal,

@@ -287,7 +287,7 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
         int bytes = 0;
         return [.. notes.TakeWhile(note =>
         {
-            bytes += note.Key.Encoded.Length + (2 * Ballot.Size) + 4;
+            bytes += note.Key.Encoded.Length + (2 * Ballot.Size) + (note.HasOrigin ? 22 : 4);
             return bytes <= SegmentBytes;
         })];
     }

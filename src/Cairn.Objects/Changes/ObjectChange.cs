@@ -1,3 +1,4 @@
+using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Changes;
@@ -11,6 +12,12 @@ public sealed record ObjectChange
 
     /// <summary>The version that was written or removed.</summary>
     public required VersionId Version { get; init; }
+
+    /// <summary>The ID that the version had in the store from which it came, or null.</summary>
+    public Guid? Origin { get; init; }
+
+    /// <summary>The version ID that clients know.</summary>
+    public string VersionName => VersionOrigin.NameOf(Version, Origin);
 
     /// <summary>Of two changes of one version the one with the higher ballot came later.</summary>
     public required Ballot Ballot { get; init; }

@@ -19,6 +19,10 @@ public sealed record QuarantinedEvent(ulong Bucket, string Key, string Version, 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? Time { get; init; }
 
+    /// <inheritdoc cref="ObjectChange.Origin"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Guid? Origin { get; init; }
+
     internal static QuarantinedEvent Of(ObjectChange change) => new(
         change.Bucket.Value,
         change.Key,
@@ -27,6 +31,7 @@ public sealed record QuarantinedEvent(ulong Bucket, string Key, string Version, 
         ObjectEvent.KindsOf(change))
     {
         Time = change.Time == change.Ballot.Time ? null : change.Time,
+        Origin = change.Origin,
     };
 
     internal ObjectChange ToChange() => new()
@@ -34,6 +39,7 @@ public sealed record QuarantinedEvent(ulong Bucket, string Key, string Version, 
         Bucket = new BucketId(Bucket),
         Key = Key,
         Version = Parse(Version),
+        Origin = Origin,
         Ballot = Parse(Ballot).Birth,
         Time = Time ?? default,
         IsRemoval = Kind == EventKinds.Removal,

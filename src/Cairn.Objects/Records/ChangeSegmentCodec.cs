@@ -34,6 +34,7 @@ internal static class ChangeSegmentCodec
             writer.Bytes(change.Key.Encoded.Span);
         }
 
+        NoteOrigins.Write(ref writer, changes);
         return writer.Detach();
     }
 
@@ -85,6 +86,7 @@ internal static class ChangeSegmentCodec
                 : throw RecordFormatException.Malformed("a register key is too short");
         }
 
+        NoteOrigins.Read(ref reader, changes);
         return changes;
     }
 }

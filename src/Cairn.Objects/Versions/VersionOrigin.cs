@@ -29,6 +29,9 @@ public sealed record VersionOrigin(Guid Id, DateTimeOffset Modified)
 
     public bool IsNullVersion => Id == Guid.Empty;
 
+    /// <summary>Returns the origin's ID in a stored version record, or an empty ID if it has none or cannot be decoded.</summary>
+    public static Guid FindId(ReadOnlyMemory<byte> record) => VersionRecordCodec.DecodeListedHead(record.Span).Origin ?? Guid.Empty;
+
     /// <summary>Whether this id and this date are those of a stored version.</summary>
     public bool Describes(VersionId version) => Slot == version;
 

@@ -17,6 +17,7 @@ using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Scrub;
 using Cairn.Objects.Store;
+using Cairn.Objects.Versions;
 using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Memory;
 using Cairn.Primitives.Resources;
@@ -353,7 +354,7 @@ internal sealed class Node : IAsyncDisposable
             Time = environment.Time,
             Entropy = environment.Entropy,
             Scheduler = environment.Work,
-            Drive = new() { GetBackgroundShare = () => environment.BackgroundShare.Percent },
+            Drive = new() { GetBackgroundShare = () => environment.BackgroundShare.Percent, FindOrigin = VersionOrigin.FindId },
             WalDirectory = model.WalDirectory,
             Remembered = (model.StateDirectory is null ? RememberedDriveFile.ReadAbove(paths) : known.Read()) with
             {

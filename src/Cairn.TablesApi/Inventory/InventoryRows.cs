@@ -49,7 +49,11 @@ internal static class InventoryRows
     /// <summary>Adds a change to the journal, and the present state of its version to the inventory.</summary>
     public static void Add(InventoryBatch batch, ObjectChange change, ObservedVersion? present)
     {
-        InventoryRow bare = Begin(change.Key, change.Version, change.Ballot, change.Time) with { RecordType = InventoryRow.Delete };
+        InventoryRow bare = Begin(change.Key, change.Version, change.Ballot, change.Time) with
+        {
+            RecordType = InventoryRow.Delete,
+            VersionId = change.Version.IsNull ? null : change.VersionName,
+        };
         InventoryRow version = present is null ? bare : OfVersion(present);
         batch.SetVersion(version);
         if (change.IsRemoval)

@@ -46,6 +46,40 @@ public sealed class ChangeApiTests(S3Server server)
     }
 
     [Fact]
+    public async Task Changes_of_a_migrated_version_show_its_uuid()
+    {
+        const string Id = "5f1d7e0a-3c52-4b8e-9a41-0c6d2e7f8b93";
+        using AdminClient client = new(Options);
+        using S3Client objects = new(Options);
+        string bucket = await server.NewBucketAsync();
+        await objects.PutBucketSettingAsync(
+            bucket, "versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"u8.ToArray(), Token);
+        long position = (await client.FollowAsync(bucket, bucket, Token)).Position;
+        S3Request import = new S3Request(HttpMethod.Put, bucket, "key") { Body = "x"u8.ToArray() }.With("versionId", Id)
+            .WithHeaders([new("x-minio-source-replication-request", "true"), new("x-minio-source-mtime", "2020-01-01T00:00:00Z")]);
+
+        Assert.Equal(Id, await SendAsync(import, "put"));
+        Assert.Equal(Id, await SendAsync(new S3Request(HttpMethod.Delete, bucket, "key").With("versionId", Id), "remove"));
+        await client.EndFollowingAsync(bucket, Token);
+
+        async Task<string> SendAsync(S3Request request, string kind)
+        {
+            (await objects.SendRequestAsync(request, Token)).Dispose();
+            while (true)
+            {
+                ChangesReport report = await client.GetChangesAsync(bucket, bucket, position, Token);
+                position = report.Position;
+                if (report.Changes.FirstOrDefault(change => change.Kind == kind) is { } found)
+                {
+                    return found.Version;
+                }
+
+                await Task.Delay(TimeSpan.FromMilliseconds(20), Token);
+            }
+        }
+    }
+
+    [Fact]
     public async Task Changes_name_keys_only_to_those_who_may_list_them()
     {
         (string own, string other) = (await server.NewBucketAsync(), await server.NewBucketAsync());

@@ -33,6 +33,23 @@ internal static class DriveNotesContract
         Expect.Equal(0, (await ListAsync(drive)).Count);
     }
 
+    public static async Task Origin_of_a_note_lasts_as_long_as_the_note(DriveFixture drive)
+    {
+        ChangeNote named = new(Key("migrated"), new VersionId(drive.NextBallot()), drive.NextBallot(), ChangeKind.Removal)
+        {
+            Origin = new Guid("5f1d7e0a-3c52-4b8e-9a41-0c6d2e7f8b93"),
+        };
+        ChangeNote plain = new(Key("own"), VersionId.Null, drive.NextBallot(), ChangeKind.Put);
+        await Expect.Ok(drive.Drive.AddNotesAsync([named, plain], default));
+        await drive.ReopenAsync();
+        Expect.That((await ListAsync(drive, limit: 1)).SequenceEqual([named]));
+        Expect.That((await ListAsync(drive)).SequenceEqual([named, plain]));
+
+        await Expect.Ok(drive.Drive.ClearNotesAsync([named.Ballot], default));
+        await drive.ReopenAsync();
+        Expect.That((await ListAsync(drive)).SequenceEqual([plain]));
+    }
+
     public static async Task Notes_of_other_drives_are_taken_over(DriveFixture drive)
     {
         ChangeNote note = new(Key("gone"), VersionId.Null, drive.NextBallot(), ChangeKind.DeleteMarker);

@@ -149,7 +149,7 @@ internal static class DriveRequestCodec
 
     public static (Ballot After, int Limit) ReadListNotes(ref ByteReader reader) => (reader.Ballot(), reader.Number32());
 
-    public static void WriteNotes(Frame frame, IReadOnlyList<ChangeNote> notes)
+    public static void WriteNotes(Frame frame, IReadOnlyList<ChangeNote> notes, byte version)
     {
         ByteWriter writer = new(frame);
         writer.Number(notes.Count);
@@ -159,6 +159,11 @@ internal static class DriveRequestCodec
             writer.Slot(note.Slot);
             writer.Ballot(note.Ballot);
             writer.Byte((byte)note.Kind);
+        }
+
+        if (version >= ProtocolRange.WithIntegrity)
+        {
+            NoteOrigins.Write(ref writer, notes);
         }
     }
 
@@ -170,6 +175,7 @@ internal static class DriveRequestCodec
             notes[i] = new ChangeNote(reader.Key(), reader.Slot(), reader.Ballot(), ReadKind(ref reader));
         }
 
+        NoteOrigins.Read(ref reader, notes);
         return notes;
     }
 

@@ -98,9 +98,9 @@ internal static class MessageSamples
                 DriveRequestCodec.WriteListNotes(frame, after, limit);
             }),
         ["notes"] = (
-            (frame, random) => DriveRequestCodec.WriteNotes(
-                frame, Some(random, 4, Note)),
-            (ref reader, frame) => DriveRequestCodec.WriteNotes(frame, DriveRequestCodec.ReadNotes(ref reader))),
+            (frame, random) => DriveRequestCodec.WriteNotes(frame, Some(random, 4, Note), ProtocolRange.WithIntegrity),
+            (ref reader, frame) =>
+                DriveRequestCodec.WriteNotes(frame, DriveRequestCodec.ReadNotes(ref reader), ProtocolRange.WithIntegrity)),
         ["clear-notes"] = (
             (frame, random) => DriveRequestCodec.WriteClearNotes(frame, Some(random, 4, Ballot)),
             (ref reader, frame) => DriveRequestCodec.WriteClearNotes(frame, DriveRequestCodec.ReadClearNotes(ref reader))),
