@@ -70,7 +70,9 @@ internal sealed class RestoredSettings
     /// <exception cref="BackupException">The objects would lose versions, locks or encryption.</exception>
     public async Task PrepareAsync(bool needsVersioning, CancellationToken cancellationToken)
     {
-        Dictionary<string, string> first = ForObjects(_saved, needsVersioning);
+        // A suspension must wait for the end, because it would let the restore replace the null versions of the target.
+        bool keepsVersioning = HasVersioning(_present) && _saved.ContainsKey(Versioning);
+        Dictionary<string, string> first = ForObjects(_saved, needsVersioning || keepsVersioning);
         if (HasDefaultRetention(_present) && first.Remove(ObjectLock))
         {
             // Other clients may be writing, and rely on it.
