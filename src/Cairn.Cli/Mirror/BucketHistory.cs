@@ -18,7 +18,7 @@ internal sealed record BucketHistory(HistoryGap[] Gaps, TimeSpan ClockOffset)
     {
         S3Request request = new S3Request(HttpMethod.Get, location.Bucket)
             .With("list-type", "2").With("encoding-type", "url").With("prefix", location.Prefix).With("max-keys", "1")
-            .WithHeaders([new("x-cairn-for-copy", "true")]);
+            .WithHeaders([new(CopyHeaders.ForCopy, "true")]);
         DateTimeOffset sent = DateTimeOffset.UtcNow;
         using HttpResponseMessage response = await location.Client.SendRequestAsync(request, cancellationToken);
         DateTimeOffset received = DateTimeOffset.UtcNow;

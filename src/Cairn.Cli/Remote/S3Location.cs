@@ -51,7 +51,10 @@ internal sealed record S3Location(S3Client Client, string Bucket, string Prefix)
                 && first == await (this with { Client = other }).ListAsync(cancellationToken).FirstOrDefaultAsync(cancellationToken);
 
             // A migrated object keeps its date, but its bucket does not. An access key may be unable to see the bucket's date.
-            if (hasSameObject && await FindIdAsync(Client) is { } id && await FindIdAsync(other) is { } otherId && id != otherId)
+            if (hasSameObject
+                && await Client.FindBucketIdAsync(Bucket, cancellationToken) is { } id
+                && await other.FindBucketIdAsync(Bucket, cancellationToken) is { } otherId
+                && id != otherId)
             {
                 return false;
             }
@@ -65,22 +68,6 @@ internal sealed record S3Location(S3Client Client, string Bucket, string Prefix)
         catch (S3Exception denied) when (denied.Code == "AccessDenied")
         {
             return hasSameObject;
-        }
-
-        // Only Cairn reports one. The response to a HEAD has no error code.
-        async Task<string?> FindIdAsync(S3Client client)
-        {
-            const string Header = "x-cairn-bucket-id";
-            try
-            {
-                using HttpResponseMessage response = await client.SendRequestAsync(
-                    new S3Request(HttpMethod.Head, Bucket).WithHeaders([new(Header, "present")]), cancellationToken);
-                return response.Headers.TryGetValues(Header, out IEnumerable<string>? values) ? values.First() : null;
-            }
-            catch (S3Exception refusal) when (!refusal.IsTransient)
-            {
-                return null;
-            }
         }
 
         async Task<DateTimeOffset?> FindCreationAsync(S3Client client) =>

@@ -18,6 +18,22 @@ public sealed partial class S3Client
         using HttpResponseMessage response = await SendAsync(new S3Request(HttpMethod.Put, bucket) { Body = body }, cancellationToken);
     }
 
+    /// <summary>Returns the ID that tells a bucket from its namesakes and copies.</summary>
+    /// <returns>Null if the server is not Cairn, the bucket does not exist, or the access key may not list all of it.</returns>
+    public async Task<string?> FindBucketIdAsync(string bucket, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using HttpResponseMessage response = await SendAsync(
+                new S3Request(HttpMethod.Head, bucket).WithHeaders([new(CopyHeaders.BucketId, "present")]), cancellationToken);
+            return response.Headers.TryGetValues(CopyHeaders.BucketId, out IEnumerable<string>? values) ? values.First() : null;
+        }
+        catch (S3Exception refusal) when (!refusal.IsTransient)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Has the bucket encrypt with keys of the store (SSE-S3) what is put from then on.</summary>
     public Task EncryptBucketAsync(string bucket, CancellationToken cancellationToken) => PutBucketSettingAsync(
         bucket,

@@ -16,8 +16,8 @@ public static class OriginHeaders
     public const string Origin = "x-cairn-origin";
     public const string Holds = "x-cairn-origin-holds";
 
-    /// <summary>Asks for the ID of the bucket, and holds it in the response.</summary>
-    public const string BucketId = "x-cairn-bucket-id";
+    /// <inheritdoc cref="Client.S3.CopyHeaders.BucketId"/>
+    public const string BucketId = Client.S3.CopyHeaders.BucketId;
 
     /// <summary>The value of a request that only asks for the present origin.</summary>
     public const string Present = "present";

@@ -1,5 +1,4 @@
 using Cairn.Client.S3;
-using Cairn.Http.Tables;
 using Cairn.Tables;
 
 namespace Cairn.TablesApi.Stores;
@@ -19,18 +18,9 @@ internal sealed class RemoteBucketId(S3Client client, string bucket, TimeProvide
     {
         using CancellationTokenSource limit = new(TimeSpan.FromSeconds(WatchedStore.TimeoutSeconds), time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        S3Request request = new S3Request(HttpMethod.Head, bucket).WithHeaders([new(OriginHeaders.BucketId, "present")]);
         try
         {
-            using HttpResponseMessage response = await client.SendRequestAsync(request, either.Token);
-            if (response.Headers.TryGetValues(OriginHeaders.BucketId, out IEnumerable<string>? values))
-            {
-                _reported = values.First();
-            }
-        }
-        catch (S3Exception refusal) when (!refusal.IsTransient)
-        {
-            // The bucket does not exist yet, or the key may list only some prefixes.
+            _reported = await client.FindBucketIdAsync(bucket, either.Token) ?? _reported;
         }
         catch (Exception failure) when (failure is S3Exception or HttpRequestException or IOException
             or OperationCanceledException)

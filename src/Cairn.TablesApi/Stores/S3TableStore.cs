@@ -38,7 +38,7 @@ internal sealed class S3TableStore(S3Client client, string bucket) : ITableStore
         await found.Content.CopyToAsync(content, cancellationToken);
 
         // Mirrors and replication rules add metadata, and Cairn tells a migrated object.
-        bool isCopied = found.Description.Metadata.Count > 0 || found.FindHeader("x-cairn-has-foreign-etag") is not null;
+        bool isCopied = found.Description.Metadata.Count > 0 || found.FindHeader(CopyHeaders.HasForeignETag) is not null;
         return new StoredObject(content.ToArray(), found.Description.ETag) { IsCopied = isCopied };
     }
 
@@ -123,7 +123,7 @@ internal sealed class S3TableStore(S3Client client, string bucket) : ITableStore
         {
             return await (range is null
                 ? client.OpenObjectAsync(
-                    new S3Request(HttpMethod.Get, bucket, key).WithHeaders([new("x-cairn-for-copy", "true")]), cancellationToken)
+                    new S3Request(HttpMethod.Get, bucket, key).WithHeaders([new(CopyHeaders.ForCopy, "true")]), cancellationToken)
                 : client.GetObjectAsync(bucket, key, range, cancellationToken));
         }
         catch (S3Exception failure) when (IsAbsence(failure))

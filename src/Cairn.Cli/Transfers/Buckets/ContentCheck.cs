@@ -77,7 +77,7 @@ internal sealed class ContentCheck : IDisposable
             return;
         }
 
-        if (_first.Response.FindHeader("x-cairn-has-foreign-etag") != "true")
+        if (_first.Response.FindHeader(CopyHeaders.HasForeignETag) != "true")
         {
             throw new DamagedContentException($"the content does not match its ETag {_first.ETag}; "
                 + "if the ETags of this server are not MD5 digests, use --no-verify");

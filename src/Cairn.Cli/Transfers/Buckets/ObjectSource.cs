@@ -46,7 +46,7 @@ internal sealed record ObjectSource(S3Client Client, string Bucket, string Key)
     {
         S3Request request = new S3Request(method, Bucket, Key).With("versionId", VersionId)
             .With("partNumber", partNumber?.ToString(CultureInfo.InvariantCulture)).WithHeaders(headers);
-        request.Headers.Add(new("x-cairn-for-copy", "true"));
+        request.Headers.Add(new(CopyHeaders.ForCopy, "true"));
         if (RequiredETag is { Length: > 0 })
         {
             request.Headers.Add(new("if-match", $"\"{RequiredETag}\""));
