@@ -1,3 +1,4 @@
+using Cairn.Objects.Sites;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Federation;
@@ -25,4 +26,7 @@ internal static partial class Log
         "This site's data is older than what the other sites last saw here, which happens after a restore from a backup. "
         + "Old objects that the other sites lack will be moved to the conflict log")]
     public static partial void Restored(ILogger logger);
+
+    [LoggerMessage(8007, LogLevel.Information, "Restored the lost data of {Version} from site {Site}")]
+    public static partial void Repaired(ILogger logger, SlotName version, string site);
 }

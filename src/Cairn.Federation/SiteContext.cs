@@ -31,6 +31,10 @@ internal sealed class SiteContext(SiteParts parts, SiteIdentity identity)
     /// <summary>It is this node's turn to do what one node does for the site. Two may say so for a while.</summary>
     public bool IsWorker => parts.Store.Changes.IsWorker;
 
+    public bool IsSeeded => identity.IsSeeded;
+
+    public IReadOnlyList<string> LocalBuckets => identity.LocalBuckets;
+
     public bool Shares(string bucket) => identity.Shares(bucket);
 
     /// <summary>A number that nobody has drawn before.</summary>

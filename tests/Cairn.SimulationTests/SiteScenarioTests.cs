@@ -141,16 +141,13 @@ public sealed class SiteScenarioTests
         (_, options) => options with { Heartbeat = TimeSpan.FromSeconds(10), FailureAfter = TimeSpan.FromSeconds(40) });
 
     [Fact]
-    public void Comparison_comes_by_itself_and_brings_what_a_former_filter_kept_back() => Run(
+    public void Comparison_comes_by_itself() => Run(
         2,
-        async (all, a, b) =>
+        async (all, _, b) =>
         {
-            await SetRulesAsync(all, """{"filter": {"prefix": "data/"}}""", true);
-            await PutAsync(all, a, "other");
-            await all.SettleAsync();
-            await SetRulesAsync(all, "{}", true);
-            Assert.Empty(await KeysAsync(b));
-            await all.AwaitAsync(async () => await KeysAsync(b) is ["other"], () => "The sites never compare.");
+            DateTimeOffset? first = (await SimFederation.StatusOfAsync(b)).Others[0].Compared;
+            await all.AwaitAsync(
+                async () => (await SimFederation.StatusOfAsync(b)).Others[0].Compared > first, () => "The sites never compare.");
         },
         (_, options) => options with { ComparePeriod = TimeSpan.FromMinutes(1) });
 
@@ -288,7 +285,7 @@ public sealed class SiteScenarioTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Version_that_is_locked_here_and_removed_there_is_kept_in_the_conflict_log(bool isHeld) => Run(2, async (all, a, b) =>
+    public void Purge_of_an_older_site_moves_a_locked_version_to_the_conflict_log(bool isHeld) => Run(2, async (all, a, b) =>
     {
         await a.CallAsync(store => store.CreateBucketAsync(new NewBucket("vault") { HasLock = true }, default));
         PutReceipt put = (await all.PutAsync(a, new PutRequest { Bucket = "vault", Key = "k" }, all.Contents.Create(8))).Demand();
@@ -298,7 +295,8 @@ public sealed class SiteScenarioTests
         (await b.CallAsync(store => isHeld
             ? store.SetLegalHoldAsync("vault", "k", put.Version, true, default)
             : store.SetRetentionAsync("vault", "k", put.Version, retention, false, default))).Demand();
-        (await a.CallAsync(store => store.DeleteAsync("vault", "k", put.Version, null, default))).Demand();
+        SlotState unranked = new(new SlotName("vault", "k", put.Version)) { IsPurged = true };
+        await a.CallAsync(store => store.Replicas.MergeAsync(new MergeRequest(unranked, writes => writes[0]), default));
         all.Network.Faults.Clear();
         await all.SettleAsync();
         Assert.Null(await SimFederation.ReadAsync(b, "vault", "k"));

@@ -18,6 +18,18 @@ public sealed class SiteSeedTests
     public void No_merge_shortens_a_compliance_retention_or_gives_back_a_permission(bool hasCluster, ulong seeds) =>
         Sweep.Pass(seeds, seed => ProtectionRun.Run(new World(seed), hasCluster));
 
+    [Theory]
+    [InlineData(false, 24UL)]
+    [InlineData(true, 3UL)]
+    public void Lifecycle_and_purges_destroy_nothing_on_a_partial_view(bool hasCluster, ulong seeds) =>
+        Sweep.Pass(seeds, seed => ExpiryRun.Run(new World(seed), SiteMutation.None, hasCluster));
+
+    [Theory]
+    [InlineData(nameof(SiteMutation.NoLifecycleWait), "is hidden|is back|removed rule")]
+    [InlineData(nameof(SiteMutation.NoLockRanks), "is locked")]
+    public void A_site_that_destroys_on_a_partial_view_is_caught(string mutation, string finding) =>
+        Sweep.Catch(seed => ExpiryRun.Run(new World(seed), Enum.Parse<SiteMutation>(mutation)), finding);
+
     // The drives of one site refuse a bucket that its catalog still shows, and only other sites write to it afterwards.
     [Fact]
     public void A_bucket_that_is_half_deleted_does_not_hold_up_a_site() => SitesRun.Run(new World(1066), SiteMutation.None);

@@ -127,6 +127,14 @@ internal static class SiteOperations
             "Specify the name or ID of exactly one other site. A site cannot remove itself, but it can leave the federation.");
     }
 
+    public static async Task<S3Error?> ExcuseAsync(AdminCall call, Site site)
+    {
+        call.AnswerNothing();
+        return await site.ExcuseAsync(call.Query("site") ?? "", call.Cancellation)
+            ? null
+            : S3Error.InvalidArgument.Because("Specify the name or ID of exactly one other site.");
+    }
+
     public static async Task<S3Error?> LeaveAsync(AdminCall call, Site site)
     {
         await site.LeaveAsync(LeavePatience, call.Cancellation);

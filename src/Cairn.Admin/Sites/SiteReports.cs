@@ -41,6 +41,7 @@ internal static class SiteReports
             WriteQuorum = status.WriteQuorum,
             HasQuorum = status.HasQuorum,
             Problems = problems,
+            Notes = status.Notes,
             Clashes = [.. status.Others.SelectMany(other => other.Clashes).Distinct()],
             Version = site.Options.Version,
             Timestamp = now,
@@ -65,6 +66,8 @@ internal static class SiteReports
                 {
                     Pending = other.Pending,
                     BehindMs = Milliseconds(other.Behind),
+                    QueuedBytes = other.QueuedBytes,
+                    CompleteUntil = other.Complete,
                     EventsReplicated = other.Counts.EventsSent,
                     EventsReceived = other.Counts.EventsReceived,
                     BytesSent = other.Counts.BytesSent,

@@ -20,6 +20,7 @@ internal static class SiteTable
         new("GetReplication", "GET", SitePaths.Replication, Read, OfSite(GetReplicationAsync)),
         new("RemoveSite", "DELETE", SitePaths.Nodes, Remove, OfSite(RemoveAsync)),
         new("LeaveFederation", "POST", SitePaths.Leave, Remove, OfSite(LeaveAsync)),
+        new("ExcuseSite", "POST", SitePaths.Excuse, Remove, OfSite(ExcuseAsync)),
         new("RepairSites", "POST", SitePaths.Repair, "admin:SiteReplicationResync", OfSite(RepairAsync)),
         new("KeepSiteNames", "POST", SitePaths.Keep, Change, OfSite(KeepAsync)),
         new("ListSharedBuckets", "GET", SitePaths.Buckets, Read, OfSite(ListBucketsAsync)) { IsOfAccount = true },

@@ -12,7 +12,7 @@ internal static class SiteText
             $"{SafeText.Of(status.NodeId)} is {status.State}; the federation is {status.Status}. "
             + $"Mode {status.ReplicationMode}: a write needs {status.WriteQuorum} of {status.TotalNodes} sites.");
         output.WriteLine();
-        TextTable table = new("SITE", "STATE", "REGION", "ADDRESS", "WAITING", "BEHIND", "LAG P95", "SENT", "LAST RESYNC", "ID");
+        TextTable table = new("SITE", "STATE", "REGION", "ADDRESS", "WAITING", "BEHIND", "LAG P95", "SENT", "COMPLETE UNTIL", "LAST RESYNC", "ID");
         foreach ((SiteReport site, DestinationReport? to) in sites.Nodes.Zip(replication.Destinations.Prepend(null)))
         {
             table.Add(
@@ -24,6 +24,7 @@ internal static class SiteText
                 Seconds(to?.BehindMs),
                 Seconds(to?.Lag.P95Ms),
                 to is null ? "-" : ByteSize.Format(to.BytesSent),
+                Time(to?.CompleteUntil),
                 to?.ComparedSoFar is { } seen
                     ? string.Create(CultureInfo.InvariantCulture, $"running, {seen:N0} so far")
                     : Time(to?.LastCompared),
@@ -34,6 +35,11 @@ internal static class SiteText
         foreach (string problem in status.Problems)
         {
             output.WriteLine($"! {SafeText.Of(problem)}");
+        }
+
+        foreach (string note in status.Notes ?? [])
+        {
+            output.WriteLine($"Note: {SafeText.Of(note)}");
         }
     }
 

@@ -73,6 +73,10 @@ public sealed partial class AdminClient
     public Task RemoveSiteAsync(string site, CancellationToken cancellationToken) =>
         OrderAsync(Request(HttpMethod.Delete, SitePaths.Nodes).With("site", site), cancellationToken);
 
+    /// <summary>Lets lifecycle go on without another site, until the sites have caught up with it.</summary>
+    public Task ExcuseSiteAsync(string site, CancellationToken cancellationToken) =>
+        OrderAsync(Request(HttpMethod.Post, SitePaths.Excuse).With("site", site), cancellationToken);
+
     /// <summary>Takes the site that is asked out of its federation for good.</summary>
     public Task LeaveFederationAsync(CancellationToken cancellationToken) =>
         OrderAsync(Request(HttpMethod.Post, SitePaths.Leave), cancellationToken);

@@ -107,6 +107,13 @@ public sealed class NodeLink : IAsyncDisposable
         return ValueTask.FromResult(CallReply.Of(CallStatus.Lost));
     }
 
+    /// <summary>Does the same on a bulk lane, for calls that need no order. While that lane is down, it uses the call lane.</summary>
+    /// <exception cref="OperationCanceledException">The call may or may not take effect.</exception>
+    public ValueTask<CallReply> CallAsync(Frame request, uint bulkLane, CancellationToken cancellationToken) =>
+        IsConnected && Session(LinkLane.Bulk, bulkLane) is { } session
+            ? session.CallAsync(request, cancellationToken)
+            : CallAsync(request, cancellationToken);
+
     /// <summary>
     /// Sends a one-way message created by Frame.To, if there is a connection and its send queue has space. Takes
     /// ownership of the frame.

@@ -8,4 +8,11 @@ namespace Cairn.Federation.Formats;
 /// <param name="Ended">When a comparison last came to its end; null: never.</param>
 /// <param name="Seen">States that this run has looked at.</param>
 /// <param name="Changed">Those of them that this site lacked.</param>
-internal sealed record ComparisonCheckpoint(ulong Run, WalkCursor? Cursor, DateTimeOffset? Ended, long Seen, long Changed);
+internal sealed record ComparisonCheckpoint(ulong Run, WalkCursor? Cursor, DateTimeOffset? Ended, long Seen, long Changed)
+{
+    /// <summary>The run looks for changes that the log does not name, so this site is not complete before it ends.</summary>
+    public bool IsOwed { get; init; }
+
+    /// <summary>What the other site has kept from this one since the run began, as in a pull, joined by spaces.</summary>
+    public string? Scope { get; init; }
+}

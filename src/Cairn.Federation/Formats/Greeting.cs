@@ -20,6 +20,9 @@ internal sealed record Greeting(SiteMember From, Standing Standing, string Items
     /// <summary>The sender knows the receiver as removed or replaced.</summary>
     public bool IsOut { get; init; }
 
+    /// <summary>Only in heartbeats and pulls.</summary>
+    public Receipt? Receipt { get; init; }
+
     /// <summary>In an answer: why there is nothing else in it.</summary>
     public string? Refusal { get; init; }
 }

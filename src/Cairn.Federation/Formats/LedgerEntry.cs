@@ -11,4 +11,10 @@ internal sealed record LedgerEntry(ItemStamp Stamp, string? Fingerprint, ItemSta
 
     /// <summary>The fingerprints of the item's fields; null if it has none, or if it has not been read since it was put.</summary>
     public IReadOnlyDictionary<string, string>? Prints { get; init; }
+
+    /// <summary>The incarnation of a bucket. It stays when the bucket is deleted.</summary>
+    public BucketLife? Life { get; init; }
+
+    /// <summary>The ID of a bucket at this site; null if it has not been read since it was put.</summary>
+    public ulong? Instance { get; init; }
 }

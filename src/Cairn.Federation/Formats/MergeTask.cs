@@ -9,6 +9,12 @@ namespace Cairn.Federation.Formats;
 /// <param name="Drops">The number of times that this site had dropped removal records before the state was fetched.</param>
 internal sealed record MergeTask(ulong From, byte[] State, long Drops)
 {
+    /// <inheritdoc cref="MergeRequest.IsQuick"/>
+    public bool IsQuick { get; init; }
+
+    /// <summary>As in MergeRequest. A node of a release before 0.5.0 sends none.</summary>
+    public ulong? Into { get; init; }
+
     public static DeliveryTopic<MergeTask, MergeResponse> Topic { get; } = new(
         "merge-state",
         () => SiteJson.Default.MergeTask,

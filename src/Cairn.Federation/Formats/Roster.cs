@@ -36,7 +36,20 @@ internal sealed record Roster(IReadOnlyDictionary<string, string> Entries)
 
     public static string RemovalOf(ulong site) => "removed-" + NameOf(site);
 
+    /// <summary>The entry holds the time of the excuse, in milliseconds since 1970.</summary>
+    public static string ExcuseOf(ulong site) => "excused-" + NameOf(site);
+
+    /// <summary>The entry holds the time until which a site refuses writes, because it is leaving.</summary>
+    public static string ClosingOf(ulong site) => "closing-" + NameOf(site);
+
     public static string NameOf(ulong site) => site.ToString("x16", CultureInfo.InvariantCulture);
+
+    public DateTimeOffset? FindExcuse(ulong site) => FindTime(ExcuseOf(site));
+
+    public DateTimeOffset? FindTime(string entry) =>
+        Entries.TryGetValue(entry, out string? text) && long.TryParse(text, CultureInfo.InvariantCulture, out long ms)
+            ? DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(ms, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()))
+            : null;
 
     public SiteMember? Find(ulong site) => Members.FirstOrDefault(member => member.Id == site);
 

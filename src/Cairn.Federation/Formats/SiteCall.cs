@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization.Metadata;
+using Cairn.Federation.Wire;
 
 namespace Cairn.Federation.Formats;
 
@@ -10,6 +11,11 @@ internal sealed record SiteCall<TRequest, TAnswer>(byte Operation, JsonTypeInfo<
 {
     /// <summary>A site that was restored from a backup may make it, and nobody takes in anything of that site by it.</summary>
     public bool AllowsRestored { get; init; }
+
+    public SiteLane Lane { get; init; } = SiteLane.Calls;
+
+    /// <summary>Its greetings carry receipts.</summary>
+    public bool HasReceipts { get; init; }
 
     /// <summary>Its answers count against the limits of bandwidth.</summary>
     public bool IsBulk { get; init; }

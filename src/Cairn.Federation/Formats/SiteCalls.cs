@@ -1,3 +1,4 @@
+using Cairn.Federation.Wire;
 using Cairn.Objects.Sites;
 using Cairn.Objects.Sites.Intents;
 using Cairn.Primitives.Ids;
@@ -11,19 +12,22 @@ internal static class SiteCalls
     private static readonly SiteJson Json = SiteJson.Default;
 
     /// <summary>Greetings alone.</summary>
-    public static SiteCall<Nothing, Nothing> Hello { get; } = new(1, Json.Nothing, Json.Nothing) { AllowsRestored = true };
+    public static SiteCall<Nothing, Nothing> Hello { get; } =
+        new(1, Json.Nothing, Json.Nothing) { AllowsRestored = true, HasReceipts = true };
 
     /// <summary>The caller follows the log from its present end on.</summary>
     public static SiteCall<Place, Place> Follow { get; } = new(2, Json.Place, Json.Place);
 
     /// <summary>The states of what has changed behind a place. Waits a moment for something to change.</summary>
-    public static SiteCall<PullRequest, PullAnswer> Pull { get; } = new(3, Json.PullRequest, Json.PullAnswer) { IsBulk = true };
+    public static SiteCall<PullRequest, PullAnswer> Pull { get; } =
+        new(3, Json.PullRequest, Json.PullAnswer) { IsBulk = true, HasReceipts = true, Lane = SiteLane.States };
 
     /// <summary>The caller will never ask for what is before a place.</summary>
     public static SiteCall<Place, Nothing> Confirm { get; } = new(4, Json.Place, Json.Nothing);
 
     /// <summary>The states of everything, a page at a time.</summary>
-    public static SiteCall<WalkPlace, WalkPlace> Walk { get; } = new(5, Json.WalkPlace, Json.WalkPlace) { IsBulk = true };
+    public static SiteCall<WalkPlace, WalkPlace> Walk { get; } =
+        new(5, Json.WalkPlace, Json.WalkPlace) { IsBulk = true, Lane = SiteLane.States };
 
     /// <summary>The states of some versions, in the order in which they are named; fewer where they do not fit.</summary>
     public static SiteCall<LookupRequest, Fence> Lookup { get; } = new(6, Json.LookupRequest, Json.Fence);
@@ -51,8 +55,8 @@ internal static class SiteCalls
     /// <summary>The site compares itself with the caller.</summary>
     public static SiteCall<Nothing, Nothing> Compare { get; } = new(13, Json.Nothing, Json.Nothing);
 
-    /// <summary>The site removes the caller, unless it is still comparing itself with it.</summary>
-    public static SiteCall<Nothing, Nothing> Leave { get; } = new(14, Json.Nothing, Json.Nothing);
+    /// <summary>The site removes the caller, unless it lacks something that the caller has.</summary>
+    public static SiteCall<Farewell, Nothing> Leave { get; } = new(14, Json.Farewell, Json.Nothing);
 
     /// <summary>The site keeps the intent that comes along.</summary>
     public static SiteCall<Claim, VoteAnswer> Propose { get; } = new(15, Json.Claim, Json.VoteAnswer);
@@ -61,7 +65,8 @@ internal static class SiteCalls
     public static SiteCall<Claim, Verdict> Withdraw { get; } = new(16, Json.Claim, Json.Verdict);
 
     /// <summary>A run of the stored bytes of an intent that the site proposes; none where they are gone.</summary>
-    public static SiteCall<IntentBytesRequest, Nothing> IntentBytes { get; } = new(17, Json.IntentBytesRequest, Json.Nothing);
+    public static SiteCall<IntentBytesRequest, Nothing> IntentBytes { get; } =
+        new(17, Json.IntentBytesRequest, Json.Nothing) { Lane = SiteLane.Clients };
 
     internal sealed record Nothing;
 
@@ -71,20 +76,48 @@ internal static class SiteCalls
 
     /// <param name="After">Where to go on.</param>
     /// <param name="Skip">Changes of the next segment that were sent already.</param>
-    /// <param name="Applied">The caller has merged everything up to this position.</param>
-    internal sealed record PullRequest(Place After, int Skip, long Applied);
+    /// <param name="Applied">The caller has merged or queued everything up to this position.</param>
+    internal sealed record PullRequest(Place After, int Skip, long Applied)
+    {
+        /// <summary>How many bytes of small objects may ride along. A release before 0.5.0 sends none, and expects all.</summary>
+        public int? BodyBytes { get; init; }
+    }
 
     /// <param name="Position">All changes up to here were sent; null: the log does not have what the caller needs.</param>
     /// <param name="Skip">And so many of the next segment.</param>
-    internal sealed record PullAnswer(long? Position, int Skip);
+    internal sealed record PullAnswer(long? Position, int Skip)
+    {
+        /// <summary>The mark that the caller reaches with this batch, in milliseconds from the arrival of its request.</summary>
+        public long? MarkMs { get; init; }
+
+        /// <summary>How long the site took to prepare the batch.</summary>
+        public long ServedMs { get; init; }
+
+        /// <summary>A digest of each rule that keeps objects from the caller.</summary>
+        public IReadOnlyList<string>? Scope { get; init; }
+
+        /// <summary>Versions that have changed, but whose states the site cannot read.</summary>
+        public IReadOnlyList<SlotName>? Unreadable { get; init; }
+    }
 
     /// <param name="Cursor">Null: the end.</param>
-    internal sealed record WalkPlace(WalkCursor? Cursor);
+    internal sealed record WalkPlace(WalkCursor? Cursor)
+    {
+        /// <inheritdoc cref="PullAnswer.Unreadable"/>
+        public IReadOnlyList<SlotName>? Unreadable { get; init; }
+    }
+
+    /// <param name="ClosedMs">For how long the caller has refused writes. A release before 0.5.0 sends none.</param>
+    internal sealed record Farewell(long? ClosedMs);
 
     /// <param name="Names">The versions.</param>
     /// <param name="WithCurrent">Also the current version of the first one's key, where that is another one.</param>
     /// <param name="After">First, writes of the first key that are under way end, or are decided again after this time.</param>
-    internal sealed record LookupRequest(IReadOnlyList<SlotName> Names, bool WithCurrent, Ballot? After = null);
+    internal sealed record LookupRequest(IReadOnlyList<SlotName> Names, bool WithCurrent, Ballot? After = null)
+    {
+        /// <summary>The caller has lost the data of these versions, so no filter applies.</summary>
+        public bool IsForRepair { get; init; }
+    }
 
     /// <param name="Drops">Of the site that merges: see MergeRequest.Drops.</param>
     internal sealed record Fence(long Drops);
@@ -110,7 +143,11 @@ internal static class SiteCalls
 
     /// <param name="Burials">See Standing.</param>
     /// <param name="Members">The ids in the site's roster afterwards.</param>
-    internal sealed record Burial(long Burials, IReadOnlyList<ulong> Members);
+    internal sealed record Burial(long Burials, IReadOnlyList<ulong> Members)
+    {
+        /// <summary>The indexes of the purges that have lost against a lock at the site.</summary>
+        public IReadOnlyList<int>? Lost { get; init; }
+    }
 
     internal sealed record Verdict(bool IsDurable);
 }

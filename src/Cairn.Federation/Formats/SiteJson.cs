@@ -32,6 +32,8 @@ namespace Cairn.Federation.Formats;
 [JsonSerializable(typeof(SiteCalls.Claim))]
 [JsonSerializable(typeof(SiteCalls.VoteAnswer))]
 [JsonSerializable(typeof(SiteCalls.IntentBytesRequest))]
+[JsonSerializable(typeof(SiteCalls.Farewell))]
+[JsonSerializable(typeof(Dictionary<ulong, SiteProgress>), TypeInfoPropertyName = "Progresses")]
 [JsonSerializable(typeof(MergeTask))]
 [JsonSerializable(typeof(MergeTask.MergeResponse))]
 internal sealed partial class SiteJson : JsonSerializerContext;

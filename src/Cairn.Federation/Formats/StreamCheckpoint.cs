@@ -2,5 +2,9 @@ namespace Cairn.Federation.Formats;
 
 /// <summary>How far this site has merged the log of another one.</summary>
 /// <param name="Generation">Drawn whenever it begins to follow anew.</param>
-/// <param name="Position">Everything up to here is durable at this site.</param>
-internal sealed record StreamCheckpoint(ulong Generation, long Position);
+/// <param name="Position">Everything up to here is merged or queued.</param>
+internal sealed record StreamCheckpoint(ulong Generation, long Position)
+{
+    /// <inheritdoc cref="SiteProgress.Complete"/>
+    public DateTimeOffset? Complete { get; init; }
+}

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Cairn.Federation.Formats;
+using Cairn.Federation.Rules;
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Documents;
@@ -36,11 +37,16 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
     private Dictionary<string, Row> _rows = [];
     private (long Changes, long Time)? _read;
 
+    private volatile HashSet<string> _buckets = [];
+
     // The last write lost against that of another node.
     private bool _isOvertaken;
 
     /// <summary>Changes when an item does, as far as this node has looked.</summary>
     public string Digest { get; private set; } = "";
+
+    /// <summary>The rules of the buckets that have their own, as far as this node has looked.</summary>
+    public IReadOnlyList<(string Bucket, string Json)> BucketRules { get; private set; } = [];
 
     /// <summary>Why an item could not be put, the last time that happened.</summary>
     public string? LastFailure { get; private set; }
@@ -50,6 +56,9 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
 
     /// <summary>Returns an item, without a stamp if it is unknown. Call it only while the ledger is locked.</summary>
     public ItemChange Get(string name) => ChangeOf(name, _rows.GetValueOrDefault(name));
+
+    /// <summary>Whether this site has a shared bucket, as far as this node has looked.</summary>
+    public bool HasBucket(string name) => _buckets.Contains(name);
 
     /// <summary>Looks for changes, where there may be some.</summary>
     public async ValueTask RefreshAsync(CancellationToken cancellationToken)
@@ -169,6 +178,12 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
                 .Demand();
         }
 
+        _buckets = [.. items.Where(item => item.Value.Instance is not null).Select(item => BucketNamesakes.BucketOf(item.Key))];
+        BucketRules =
+        [
+            .. items.Where(item => item.Key == $"{BucketNamesakes.ItemOf(item.Key)}/setting-{ReplicationRules.Setting}")
+                .Select(item => (BucketNamesakes.BucketOf(item.Key), item.Value.Content)),
+        ];
         Digest = ItemDigest.Compute(_rows.Select(row => KeyValuePair.Create(row.Key, row.Value.Entry.Stamp)));
     }
 
@@ -177,13 +192,11 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
         Row? row = _rows.GetValueOrDefault(name);
         LedgerEntry? entry = row?.Entry;
         IItemFields? fields = SourceOf(name)?.FindFields(name);
-        if (entry is not null && entry.Fingerprint == item?.Fingerprint)
+        if (entry is not null && entry.Fingerprint == item?.Fingerprint && (entry.Instance ?? item?.Instance) == item?.Instance)
         {
             _rows[name] = row! with { Content = item?.Content };
-            if (entry.Prints is null && ItemMerge.ComputePrints(fields, item) is { } missing)
-            {
-                await WriteAsync(name, entry with { Prints = missing }, item?.Content, cancellationToken);
-            }
+            LedgerEntry full = entry with { Prints = entry.Prints ?? ItemMerge.ComputePrints(fields, item), Instance = item?.Instance };
+            await (full == entry ? ValueTask.CompletedTask : WriteAsync(name, full, item?.Content, cancellationToken));
 
             return;
         }
@@ -192,12 +205,22 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
         ItemStamp stamp = new(ticks, site.Id);
         Dictionary<string, string>? prints = ItemMerge.ComputePrints(fields, item);
         ItemHistory? history = fields is null || ticks == ItemStamp.BeforeJoining ? null : ItemMerge.Note(entry, prints, stamp);
-        await WriteAsync(
-            name, new LedgerEntry(stamp, item?.Fingerprint, null) { History = history, Prints = prints }, item?.Content, cancellationToken);
+        BucketLife? life = item?.Instance is { } created && entry?.Pending is null
+            ? BucketLife.Begin(created, entry is null ? null : entry.Life ?? BucketLife.Unknown)
+            : entry?.Life;
+        LedgerEntry changed = new(stamp, item?.Fingerprint, null)
+        {
+            History = history, Prints = prints, Life = life, Instance = item?.Instance,
+        };
+        await WriteAsync(name, changed, item?.Content, cancellationToken);
     }
 
-    private static ItemChange ChangeOf(string name, Row? row) =>
-        new(name, row?.Entry.Stamp ?? default, row?.Content) { History = row?.Entry.History };
+    private static ItemChange ChangeOf(string name, Row? row) => new(name, row?.Entry.Stamp ?? default, row?.Content)
+    {
+        History = row?.Entry.History,
+        Life = row?.Content is not null && BucketNamesakes.ItemOf(name) == name ? row.Entry.Life ?? BucketLife.Unknown : null,
+        Instance = row?.Entry.Instance,
+    };
 
     private async ValueTask<Dictionary<string, Row>> ReadLedgerAsync(CancellationToken cancellationToken)
     {
@@ -300,7 +323,8 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
         (ItemOutcome outcome, string? fingerprint) = (ItemOutcome.Done, before.Fingerprint);
         if (row?.Content != change.Content)
         {
-            await WriteAsync(change.Name, before with { Pending = change.Stamp }, row?.Content, cancellationToken); // (1)
+            LedgerEntry pending = before with { Pending = change.Stamp, Life = change.Life ?? before.Life };
+            await WriteAsync(change.Name, pending, row?.Content, cancellationToken); // (1)
             try
             {
                 (outcome, fingerprint) = await PutAsync(change, row, plan, cancellationToken); // (2)
@@ -321,7 +345,10 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
 
         LedgerEntry after = new(change.Stamp, fingerprint, null)
         {
-            History = change.History, Prints = fingerprint == before.Fingerprint ? before.Prints : null,
+            History = change.History,
+            Prints = fingerprint == before.Fingerprint ? before.Prints : null,
+            Life = change.Content is null ? before.Life : change.Life,
+            Instance = fingerprint == before.Fingerprint ? before.Instance : null,
         };
         await (outcome == ItemOutcome.Done // (3)
             ? WriteAsync(change.Name, after, change.Content, cancellationToken)

@@ -14,6 +14,12 @@ internal sealed class RemoteItems
     /// <summary>All identities of the other site, including removed ones, by name.</summary>
     public Dictionary<string, ItemChange> Identities { get; } = [];
 
+    /// <summary>The items that say that the other site has a bucket, by name.</summary>
+    public Dictionary<string, ItemChange> Buckets { get; } = [];
+
+    /// <summary>The settings of those buckets that are not known to be the same as this site's, by name.</summary>
+    public Dictionary<string, ItemChange> Settings { get; } = [];
+
     /// <summary>The identities that changed while they were fetched, and so may not fit the others.</summary>
     public HashSet<string> Unsettled { get; } = [];
 

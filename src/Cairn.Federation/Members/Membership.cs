@@ -22,6 +22,7 @@ internal sealed class Membership(SiteContext site) : ISharedItems
     private const int MostMembers = 64;
 
     private readonly ConcurrentDictionary<ulong, (Greeting Greeting, long Heard, TimeSpan Lead)> _heard = new();
+    private readonly ConcurrentDictionary<ulong, (Receipt Receipt, long Heard)> _receipts = new();
     private volatile Roster _last = Roster.Empty;
 
     public string Prefix => "federation/";
@@ -33,6 +34,9 @@ internal sealed class Membership(SiteContext site) : ISharedItems
     public SiteMember Own { get; private set; } = null!;
 
     public Func<string> Items { get; set; } = static () => "";
+
+    /// <summary>Describes this site as the receiver of another site's changes.</summary>
+    public Func<SiteMember, Receipt?> WriteReceipt { get; set; } = static _ => null;
 
     public bool IsLeaving { get; set; }
 
@@ -57,6 +61,12 @@ internal sealed class Membership(SiteContext site) : ISharedItems
                 return roster.With(Own);
             },
             cancellationToken);
+        if (site.IsSeeded)
+        {
+            // The site counts as restored until RestoreSweep has compared it with the others.
+            Standing behind = Standing.First with { Forgotten = new Dictionary<ulong, long> { [site.Id] = 1 } };
+            await ChangeStandingAsync(known => known.Learn(behind), cancellationToken);
+        }
     }
 
     /// <summary>Announces a higher wire version once the last node of this site supports it.</summary>
@@ -90,6 +100,10 @@ internal sealed class Membership(SiteContext site) : ISharedItems
         _heard.TryGetValue(other, out (Greeting Greeting, long Heard, TimeSpan Lead) last)
             ? (last.Greeting, site.Time.GetElapsedTime(last.Heard), last.Lead)
             : null;
+
+    /// <returns>The last receipt of a site and its age, or null.</returns>
+    public (Receipt Receipt, TimeSpan Age)? FindReceipt(ulong other) =>
+        _receipts.TryGetValue(other, out (Receipt Receipt, long Heard) last) ? (last.Receipt, site.Time.GetElapsedTime(last.Heard)) : null;
 
     /// <summary>Where a site may be reached. One that has moved says so before its new entry can be fetched from it.</summary>
     public IEnumerable<NodeAddress> AddressesOf(SiteMember other) =>
@@ -141,6 +155,11 @@ internal sealed class Membership(SiteContext site) : ISharedItems
 
         TimeSpan lead = greeting.Now - site.Time.GetUtcNow();
         _heard[from.Id] = (greeting, site.Time.GetTimestamp(), lead);
+        if (greeting.Receipt is { Problems: not null, LocalBuckets: not null } receipt)
+        {
+            _receipts[from.Id] = (receipt, site.Time.GetTimestamp());
+        }
+
         site.Replicas.Stamps.NoteClock(lead, hasOlderSite: roster.Members.Any(IsOlder));
         Standing own = await FindStandingAsync(cancellationToken);
         own = own.Learn(greeting.Standing) is null

@@ -1,3 +1,4 @@
+using Cairn.Cluster.Transport;
 using Cairn.Federation.Formats;
 using Cairn.Federation.Rules;
 using Cairn.Objects;
@@ -23,6 +24,30 @@ internal sealed class RuleBook(SiteContext site, Membership members)
         state.Writes.Count == 0 || Offers(await FindAsync(state.Name.Bucket, cancellationToken), state, to)
             ? state
             : new SlotState(state.Name);
+
+    /// <summary>Does the same, except that changes of locks reach every copy that the site got under earlier rules or tags.</summary>
+    public async ValueTask<SlotState> OfferWithLocksAsync(SlotState state, SiteMember to, CancellationToken cancellationToken) =>
+        await OfferAsync(state, to, cancellationToken) is var offered && (!offered.IsUnknown || !(to.Wire >= ProtocolRange.WithIntegrity))
+            ? offered
+            : state.ToLocks();
+
+    /// <summary>Describes each rule that keeps objects from a site. If one of these texts disappears, the site may be owed more.</summary>
+    public IReadOnlyList<string> DescribeScope(SiteMember to, IEnumerable<(string Bucket, string Json)> ofBuckets)
+    {
+        ReplicationRules all = members.Last.Rules;
+        (string Bucket, ReplicationRules Rules)[] own = [.. ofBuckets.Select(one => (one.Bucket, ReplicationRules.Read(one.Json).Within(all)))];
+
+        // A bucket's own rules can lift those of the federation.
+        string exempt = string.Join(' ', own.Where(one => Describe(one.Rules) != Describe(all)).Select(one => one.Bucket));
+        return
+        [
+            .. own.Append((Bucket: "/" + exempt, Rules: all)).Where(one => Describe(one.Rules) is not null)
+                .Select(one => SharedItem.Of($"{one.Bucket} {Describe(one.Rules)}").Fingerprint),
+        ];
+
+        string? Describe(ReplicationRules rules) =>
+            !rules.Reaches(to) ? "nothing" : rules.Filter is null ? null : new ReplicationRules { Filter = rules.Filter }.ToJson();
+    }
 
     public static bool Offers(ReplicationRules rules, SlotState state, SiteMember to) =>
         rules.Reaches(to) && (rules.Filter is not { } filter || state.Writes.Any(write => filter.Passes(state.Name.Key, write)));

@@ -20,14 +20,33 @@ internal sealed class Traffic(SiteContext site, Membership members)
 
     public bool Compresses(SiteMember to) => members.Last.Rules.Compression ?? to.Region != members.Own.Region;
 
+    /// <summary>Returns the lower of the limits for all sites and for one of them, in bytes a second, or 0 if there is none.</summary>
+    public long GetLimit(SiteMember to) =>
+        (GetOwnLimit(to), members.Last.Rules.LimitAt(site.Time.GetUtcNow())) is var (own, all) && own > 0 && all > 0
+            ? Math.Min(own, all)
+            : Math.Max(own, all);
+
     /// <summary>Waits until the limits for all sites and for this one allow so many bytes.</summary>
-    public async ValueTask AwaitTurnAsync(SiteMember to, long bytes, CancellationToken cancellationToken)
+    /// <param name="to">The receiver.</param>
+    /// <param name="bytes">The size of the response.</param>
+    /// <param name="isFirst">The response overtakes those that wait, so that later ones pay for it.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    public async ValueTask AwaitTurnAsync(SiteMember to, long bytes, bool isFirst, CancellationToken cancellationToken)
     {
-        ReplicationRules rules = members.Last.Rules;
-        long limit = rules.DestinationLimits is { } limits ? limits.GetValueOrDefault(to.Name, limits.GetValueOrDefault(to.Region)) : 0;
-        await Task.Delay(_bySite.GetOrAdd(to.Id, _ => new TokenBucket(site.Time)).Reserve(bytes, limit), site.Time, cancellationToken);
-        await Task.Delay(_all.Reserve(bytes, rules.LimitAt(site.Time.GetUtcNow())), site.Time, cancellationToken);
+        await AwaitAsync(_bySite.GetOrAdd(to.Id, _ => new TokenBucket(site.Time)), GetOwnLimit(to));
+        await AwaitAsync(_all, members.Last.Rules.LimitAt(site.Time.GetUtcNow()));
+
+        Task AwaitAsync(TokenBucket tokens, long limit)
+        {
+            TimeSpan wait = tokens.Reserve(bytes, limit);
+            TimeSpan own = isFirst && limit > 0 ? TimeSpan.FromSeconds((double)bytes / limit) : wait;
+            return Task.Delay(own < wait ? own : wait, site.Time, cancellationToken);
+        }
     }
+
+    /// <summary>Takes so many bytes from the limit of a bucket, if it has them now.</summary>
+    public bool TryTake(string bucket, ReplicationRules rules, long bytes) => rules.LimitAt(site.Time.GetUtcNow()) is not (> 0 and long limit)
+        || _byBucket.GetOrAdd(bucket, _ => new TokenBucket(site.Time)).TryTake(bytes, limit);
 
     /// <summary>Waits until the limit of a bucket allows so many bytes of its objects.</summary>
     public Task AwaitTurnAsync(string bucket, ReplicationRules rules, long bytes, CancellationToken cancellationToken) =>
@@ -40,4 +59,7 @@ internal sealed class Traffic(SiteContext site, Membership members)
         MeterOf(to.Id).NoteBytes(bytes, saved);
         Bandwidth.Add(bytes);
     }
+
+    private long GetOwnLimit(SiteMember to) =>
+        members.Last.Rules.DestinationLimits is { } limits ? limits.GetValueOrDefault(to.Name, limits.GetValueOrDefault(to.Region)) : 0;
 }

@@ -25,6 +25,12 @@ public sealed record MemberStatus(SiteMember Member, SiteState State)
     /// <summary>The age of the oldest of them: what would be lost with this site.</summary>
     public TimeSpan Behind { get; init; }
 
+    /// <summary>The bytes of this site that wait in its transfer queue.</summary>
+    public long QueuedBytes { get; init; }
+
+    /// <summary>This site has all that the other one had at this time, with the data. Null if no such time is known.</summary>
+    public DateTimeOffset? Complete { get; init; }
+
     public ReplicationLag Lag { get; init; }
 
     public StreamCounts Counts { get; init; }

@@ -34,4 +34,7 @@ public sealed record SiteStatus
 
     /// <summary>What is wrong, and what to do, in sentences.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
+
+    /// <summary>What an operator should know although nothing is wrong, in sentences.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
 }

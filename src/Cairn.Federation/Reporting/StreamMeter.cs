@@ -17,6 +17,9 @@ internal sealed class StreamMeter(TimeProvider time)
     /// <summary>The position that the site last said it has merged.</summary>
     public long Applied { get; private set; }
 
+    /// <summary>The round trip without queues. It follows a shorter one at once, and a longer one slowly.</summary>
+    public TimeSpan BaseRoundTrip { get; private set; }
+
     public StreamCounts Counts
     {
         get
@@ -27,6 +30,9 @@ internal sealed class StreamMeter(TimeProvider time)
             }
         }
     }
+
+    public void NoteRoundTrip(TimeSpan took) =>
+        BaseRoundTrip = BaseRoundTrip == TimeSpan.Zero || took < BaseRoundTrip ? took : BaseRoundTrip + ((took - BaseRoundTrip) / 64);
 
     public void NoteBytes(long bytes, long saved)
     {

@@ -34,13 +34,16 @@ public sealed record ReplicationFilter
     /// <summary>A delete marker has nothing but a key. It is sent unless the key rules it out.</summary>
     internal bool Passes(string key, SharedWrite write) => Judge(key, write) != false;
 
+    /// <summary>Whether all versions of a key pass, or none.</summary>
+    internal bool DependsOnlyOn(string key) => Judge(key, write: null) is not null;
+
     // Null: that cannot be told.
-    private bool? Judge(string key, SharedWrite write)
+    private bool? Judge(string key, SharedWrite? write)
     {
         bool? verdict = key.StartsWith(Prefix ?? "", StringComparison.Ordinal) && key.EndsWith(Suffix ?? "", StringComparison.Ordinal);
         if (Tags is not null || Metadata is not null || MinSize is not null || MaxSize is not null || StorageClass is not null)
         {
-            verdict &= write.IsDeleteMarker ? null : Fits(write);
+            verdict &= write is null or { IsDeleteMarker: true } ? null : Fits(write);
         }
 
         verdict &= Not is null ? true : !Not.Judge(key, write);

@@ -14,11 +14,16 @@ internal sealed class Backlog(SiteContext site, Traffic traffic)
 
     private readonly SortedDictionary<long, (int Changes, DateTimeOffset Oldest)> _segments = [];
     private volatile Dictionary<ulong, (long Changes, DateTimeOffset? Oldest)> _bySite = [];
+    private volatile Dictionary<ulong, long> _positions = [];
     private long _end;
 
     /// <returns>The changes that wait, and the time of the oldest; null: that site does not follow the log.</returns>
     public (long Changes, DateTimeOffset? Oldest)? Find(ulong other) =>
         _bySite.TryGetValue(other, out (long, DateTimeOffset?) known) ? known : null;
+
+    /// <summary>Whether a site has merged or queued everything up to a position.</summary>
+    public bool HasRead(ulong other, long position) =>
+        _positions.TryGetValue(other, out long confirmed) && Math.Max(confirmed, traffic.MeterOf(other).Applied) >= position;
 
     public async ValueTask RefreshAsync(Roster roster, CancellationToken cancellationToken)
     {
@@ -39,6 +44,8 @@ internal sealed class Backlog(SiteContext site, Traffic traffic)
             }
         }
 
+        _positions = positions;
+        Predicate<ObjectChange> isRelevant = await site.Replicas.FindRelevanceAsync(cancellationToken);
         long least = positions.Count == 0 ? long.MaxValue : positions.Values.Min();
         _segments.Keys.TakeWhile(number => number <= least).ToList().ForEach(number => _segments.Remove(number));
         _end = _segments.Count == 0 ? least : _end;
@@ -49,7 +56,7 @@ internal sealed class Backlog(SiteContext site, Traffic traffic)
                 break;
             }
 
-            _segments[++_end] = (changes.Count(change => !change.IsRemoval), changes.Min(change => change.Time));
+            _segments[++_end] = (changes.Count(change => isRelevant(change)), changes.Min(change => change.Time));
         }
 
         _bySite = positions.ToDictionary(position => position.Key, position =>

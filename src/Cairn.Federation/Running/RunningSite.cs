@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Cairn.Cluster.Transport;
 using Cairn.Federation.Formats;
 using Cairn.Federation.Items;
@@ -6,6 +7,7 @@ using Cairn.Federation.Reporting;
 using Cairn.Federation.Running.Quorum;
 using Cairn.Federation.Streams;
 using Cairn.Federation.Sweeps;
+using Cairn.Federation.Transfers;
 using Cairn.Federation.Wire;
 using Cairn.Objects.Sites;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -17,7 +19,7 @@ internal sealed class RunningSite : IAsyncDisposable
 {
     private static readonly TimeSpan ItemPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The delay of idle jobs. The backlog is refreshed at this interval, which Site.LeaveAsync relies on.</summary>
+    /// <summary>The delay of idle jobs.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     /// <summary>Then a link is made anew, perhaps to another node of that site.</summary>
@@ -25,7 +27,12 @@ internal sealed class RunningSite : IAsyncDisposable
 
     private readonly NodeServer _server;
     private readonly RemovalSweep _removals;
+    private readonly ConcurrentDictionary<NodeAddress, bool> _unmetSeeds = new();
+    private readonly HashSet<ulong> _cleared = [];
     private volatile Dictionary<ulong, SiteWatch> _watches = [];
+
+    // What the node that follows the other sites has last told this one.
+    private volatile Dictionary<ulong, SiteProgress> _progress = [];
 
     public RunningSite(SiteParts parts, SiteContext site, Membership members, SiteWork work)
     {
@@ -39,18 +46,22 @@ internal sealed class RunningSite : IAsyncDisposable
             Entropy = parts.Environment.Entropy,
             Scheduler = parts.Environment.Work,
             Logger = NullLogger.Instance,
-            Options = new LinkOptions { SilenceLimit = SilenceLimit },
+            Options = new LinkOptions { SilenceLimit = SilenceLimit, BulkLanes = (int)SiteLane.Calls, MaxSessions = 4096 },
         };
         Traffic = new Traffic(site, members);
         Links = new SiteLinks(site, members, Traffic, address => new NodeLink(address, parts.Transport, transport));
         Rules = new RuleBook(site, members);
         Ledger = new ItemLedger(site, [members, site.Replicas.Buckets, .. parts.Items]);
         members.Items = () => Ledger.Digest;
-        Intake = new SlotIntake(site, work, Links, Rules, Traffic);
+        members.WriteReceipt = WriteReceipt;
+        Fetcher = new BodyFetcher(site, members, Links, Rules, Traffic);
+        Intake = new SlotIntake(site, work, Links, Rules, Traffic, Fetcher);
         Items = new ItemExchange(site, members, Links, Ledger, Intake);
         Comparisons = new Comparisons(site, Links, Items, Intake);
         Backlog = new Backlog(site, Traffic);
         Writes = new QuorumWrites(this);
+        Problems = new SiteProblems(this);
+        Losses = new LossSweep(site, members, Links, Intake, Writes);
         _removals = new RemovalSweep(site, members, Links, Rules);
         _server = new NodeServer(transport with { Logger = site.Logger }, parts.Listener, [CreateService()], parts.Refusals);
     }
@@ -79,10 +90,29 @@ internal sealed class RunningSite : IAsyncDisposable
 
     public QuorumWrites Writes { get; }
 
+    public BodyFetcher Fetcher { get; }
+
+    public SiteProblems Problems { get; }
+
+    public LossSweep Losses { get; }
+
+    public SiteProgress ProgressOf(ulong other) =>
+        (Context.IsWorker ? _watches.GetValueOrDefault(other)?.GetProgress() : _progress.GetValueOrDefault(other)) ?? SiteProgress.Unknown;
+
+    /// <summary>Whether an operator has excused a site, and this one has not caught up with it since.</summary>
+    public bool IsExcused(SiteMember other) => Members.Last.FindExcuse(other.Id) is { } time && !(ProgressOf(other.Id).Complete >= time);
+
+    /// <summary>Returns a seed that may be a site of which this one knows nothing, or null.</summary>
+    public NodeAddress? FindUnmetSeed() => Members.Last.Known.Count > _unmetSeeds.Count || Members.Last.IsOut(Context.Id)
+        ? null
+        : Context.Options.Seeds.Where(seed => _unmetSeeds.GetValueOrDefault(seed)).Select(seed => (NodeAddress?)seed).FirstOrDefault();
+
     public void Start()
     {
         _server.Start();
         Context.Store.Changes.Peers.Serve(MergeTask.Topic, (task, token) => Intake.RunAsync(Members.Last, task, token));
+        Context.Store.Changes.Peers.Serve(SiteProgress.Topic, (_, _) => Task.FromResult(
+            Context.IsWorker ? _watches.ToDictionary(watch => watch.Key, watch => watch.Value.GetProgress()) : []));
         RestoreSweep restore = new(Context, Members, Links, Rules, Intake, Comparisons);
         ConflictSweep conflicts = new(Context, Rules, Ledger);
         IntentSweep intents = new(Context, Members, Links, Rules, Writes);
@@ -103,6 +133,9 @@ internal sealed class RunningSite : IAsyncDisposable
             Context.IsWorker ? await conflicts.StepAsync(stopping) : Pause);
         Work.StartJob("site-settle", "Resolving other sites' writes", async stopping =>
             Context.IsWorker ? await intents.StepAsync(stopping) : Pause);
+        Work.StartJob("site-heal", "Fetching lost versions from other sites", async stopping =>
+            Context.IsWorker ? await Losses.StepAsync(stopping) : Pause);
+        Work.StartJob("site-progress", "Reading the progress of replication", ReadProgressAsync);
         Work.StartJob("site-restore", "Catching up after a restore", async stopping =>
         {
             await (Context.IsWorker ? restore.RunIfNeededAsync(stopping) : ValueTask.CompletedTask);
@@ -110,6 +143,7 @@ internal sealed class RunningSite : IAsyncDisposable
         });
         foreach (NodeAddress seed in Context.Options.Seeds.Except(Context.Options.Addresses))
         {
+            _unmetSeeds[seed] = true;
             Work.StartJob($"site-seed:{seed}", $"Contacting the seed {seed}", stopping => GreetSeedAsync(seed, stopping));
         }
     }
@@ -142,7 +176,8 @@ internal sealed class RunningSite : IAsyncDisposable
             Lag = ReplicationLag.Of(others.SelectMany(other => Traffic.MeterOf(other.Member.Id).GetLags())),
             Bandwidth = (roster.Rules.LimitAt(Context.Time.GetUtcNow()), current, peak),
             Conflicts = Intake.Conflicts.ToDictionary(),
-            Problems = [.. obstacles, .. Work.Problems.Where(IsOtherProblem), .. FindProblems(state, others)],
+            Problems = [.. obstacles, .. Work.Problems.Where(IsOtherProblem), .. Problems.List(state, others)],
+            Notes = [.. Problems.ListNotes(others)],
         };
 
         // An obstacle fails several jobs with the same sentence.
@@ -173,29 +208,49 @@ internal sealed class RunningSite : IAsyncDisposable
         }
 
         await Links.DisposeAsync();
+        await Context.Replicas.ReleaseServedAsync(all: true);
     }
 
-    private IEnumerable<string> FindProblems(SiteState state, MemberStatus[] others) =>
-    [
-        .. state == SiteState.Left
-            ? ["This site was removed from the federation, or was replaced. To rejoin, use empty drives."]
-            : (string[])[],
-        .. others.Where(other => other.ClockLead?.Duration() > ReplicaCatalog.MostLead).Select(other =>
-            $"The clock of site {other.Member.Name} differs by {other.ClockLead!.Value.TotalSeconds:0} s: "
-            + "writes are delayed at the site whose clock is behind. Synchronize the clocks."),
-        .. others.Select(other => other.Member.Name).Append(Members.Own.Name).CountBy(name => name).Where(name => name.Value > 1)
-            .Select(name =>
-            $"Two sites are named {name.Key}. Rename one of them. If one no longer exists, remove it by its ID."),
-        .. _watches.Values.Select(watch => watch.Quarantined).OfType<string>(),
-        .. Intake.OtherOwners.Select(bucket =>
-            $"The bucket {bucket} belongs to different accounts on two sites, so its objects are not replicated. "
-            + "Delete one of the two buckets, then run 'cairn admin site repair'."),
-        .. Context.Store.GetKeyCoverage().Missing,
-    ];
+    private Receipt WriteReceipt(SiteMember to)
+    {
+        SiteProgress progress = ProgressOf(to.Id);
+        TimeSpan? behind = Context.Time.GetUtcNow() - (progress.IsResyncing ? progress.Whole ?? progress.Oldest : progress.Oldest);
+        return new Receipt(
+            progress.Queued,
+            progress.QueuedBytes,
+            (long)(behind?.TotalMilliseconds ?? 0),
+            [.. Problems.ListShared(), .. progress.Problems ?? []],
+            Context.LocalBuckets,
+            Fetcher.OwnWindowBytes);
+    }
+
+    private async ValueTask<TimeSpan?> ReadProgressAsync(CancellationToken stopping)
+    {
+        await Context.Replicas.ReleaseServedAsync(all: false);
+        Problems.IsFull = !await Context.Replicas.HasSpaceAsync(stopping);
+        if (!Context.IsWorker)
+        {
+            Dictionary<ulong, SiteProgress>[] told =
+                await Context.Store.Changes.Peers.AskOthersAsync(SiteProgress.Topic, new SiteCalls.Nothing(), Pause, stopping);
+            _progress = Array.Find(told, progress => progress.Count > 0) ?? _progress;
+            return Pause;
+        }
+
+        // Other sites pass on what they have of a removed one, so its rows are of no use.
+        foreach (SiteMember gone in Members.Last.Known.Except(Members.Last.OthersOf(Context.Id)).Where(one => !_cleared.Contains(one.Id)))
+        {
+            IReadOnlyList<QueuedVersion> rows =
+                (await Context.Replicas.Queue.ListAsync(gone.Id, null, WalkCursor.Start, 100, stopping)).Rows;
+            await Task.WhenAll(rows.Select(row => Context.Replicas.Queue.FinishAsync(row, row.Since, stopping).AsTask()));
+            _cleared.UnionWith(rows.Count == 0 && !_watches.ContainsKey(gone.Id) ? [gone.Id] : []);
+        }
+
+        return Pause;
+    }
 
     private SiteService CreateService()
     {
-        SlotOffer offer = new(Context, Members, Rules, Traffic);
+        SlotOffer offer = new(Context, Members, Rules, Traffic, Ledger, new LogMarks(Context, Work));
         Voter voter = new(Context, Work, Items, Intake);
         SiteService service = new(Members, Traffic, Links);
         service.Answer(SiteCalls.Hello, (_, request, _) => ValueTask.FromResult(request));
@@ -218,18 +273,7 @@ internal sealed class RunningSite : IAsyncDisposable
             await Comparisons.WantAsync(from.Id, token);
             return request;
         });
-        service.Answer(SiteCalls.Leave, async (from, request, token) =>
-        {
-            if (await Comparisons.FindAsync(from.Id, token) is not { Cursor: null }
-                || (await Intake.Quarantine.ListAsync(from, token)).Length > 0
-                || (await Items.FetchAsync(from, token)).Count > 0)
-            {
-                throw new IOException("The receiving site does not yet have all data from the site that is leaving. Try again later.");
-            }
-
-            await Members.ChangeAsync(roster => roster.With(Roster.RemovalOf(from.Id), "{}"), token);
-            return request;
-        });
+        service.Answer(SiteCalls.Leave, new Departure(this).InheritAsync);
         return service;
     }
 
@@ -270,6 +314,7 @@ internal sealed class RunningSite : IAsyncDisposable
             await Links.GreetAsync(seed, stopping);
         }
 
+        _unmetSeeds[seed] = false;
         return null;
     }
 }

@@ -1,10 +1,10 @@
+using System.Globalization;
 using Cairn.Federation.Formats;
 using Cairn.Federation.Members;
 using Cairn.Federation.Reporting;
 using Cairn.Federation.Rules;
 using Cairn.Federation.Running.Quorum;
 using Cairn.Objects;
-using Cairn.Objects.Buckets;
 using Cairn.Objects.Sites;
 
 namespace Cairn.Federation.Running;
@@ -17,10 +17,8 @@ namespace Cairn.Federation.Running;
 /// </remarks>
 public sealed class Site : IWriteGuard, IAsyncDisposable
 {
-    private const int PageBuckets = 1000;
-
-    /// <summary>The log takes a moment to show a write, so a backlog counts as empty when it was so for this long.</summary>
-    private static readonly TimeSpan Calm = TimeSpan.FromSeconds(1.5);
+    /// <summary>Begins the name of a bucket among the names that clash.</summary>
+    internal const string BucketClash = "bucket/";
 
     private static readonly TimeSpan CallPatience = TimeSpan.FromSeconds(2);
 
@@ -46,6 +44,8 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
         ArgumentNullException.ThrowIfNull(parts);
         Site site = new(parts);
         parts.Store.Replicas.Guard = site;
+        parts.Store.Replicas.View = new SiteView(parts.Options, () => site._running);
+        parts.Store.Changes.Hurry();
         parts.Store.Documents.FindOlderSite = version => site._running is { } running
             ? running.FindOlderSite(version)
             : "This site has not started yet, so the versions of the other sites are unknown. Try again.";
@@ -120,7 +120,15 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
         List<string> kept = [];
         foreach (MemberStatus other in GetStatus().Others.Where(other => other.Clashes.Any(isChosen)))
         {
-            kept.AddRange(await Running.Items.KeepAsync(other.Member, isChosen, cancellationToken));
+            ILookup<bool, string> chosen =
+                other.Clashes.Where(isChosen).ToLookup(name => name.StartsWith(BucketClash, StringComparison.Ordinal));
+            kept.AddRange(chosen[false].Any() ? await Running.Items.KeepAsync(other.Member, isChosen, cancellationToken) : []);
+            if (chosen[true].Any())
+            {
+                IEnumerable<string> buckets =
+                    await Running.Items.KeepBucketsAsync(other.Member, bucket => isChosen(BucketClash + bucket), cancellationToken);
+                kept.AddRange(buckets.Select(bucket => BucketClash + bucket));
+            }
         }
 
         return [.. kept.Distinct()];
@@ -130,39 +138,18 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
     /// <param name="site">Its id, as 16 hexadecimal digits, or its name.</param>
     /// <param name="cancellationToken">It may or may not be removed.</param>
     /// <returns>False: not exactly one other site is called so.</returns>
-    public async ValueTask<bool> RemoveAsync(string site, CancellationToken cancellationToken)
-    {
-        RunningSite running = Running;
-        IReadOnlyList<SiteMember> others = (await running.Members.FindAsync(cancellationToken)).OthersOf(running.Context.Id);
-        if (others.Where(other => other.Name == site || Roster.NameOf(other.Id) == site).ToArray() is not [var found])
-        {
-            return false;
-        }
+    public ValueTask<bool> RemoveAsync(string site, CancellationToken cancellationToken) =>
+        NoteAsync(site, Roster.RemovalOf, "{}", cancellationToken);
 
-        await running.Members.ChangeAsync(roster => roster.With(Roster.RemovalOf(found.Id), "{}"), cancellationToken);
-        return true;
-    }
+    /// <summary>Lets lifecycle at each site go on without another site, until it has caught up with that one.</summary>
+    /// <inheritdoc cref="RemoveAsync"/>
+    public ValueTask<bool> ExcuseAsync(string site, CancellationToken cancellationToken) => NoteAsync(
+        site, Roster.ExcuseOf, Time.GetUtcNow().ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture), cancellationToken);
 
     /// <summary>Takes this site out of the federation for good, once another site has all that it holds. It keeps its objects.</summary>
     /// <exception cref="IOException">Also: no other site has everything within the limit. Nothing has happened then.</exception>
-    public async ValueTask LeaveAsync(TimeSpan limit, CancellationToken cancellationToken)
-    {
-        RunningSite running = Running;
-        HashSet<ulong> heirs = await FindHeirsAsync(running, cancellationToken);
-        SiteMember heir = (await AwaitDrainedAsync(limit, heirs, cancellationToken))
-            .FirstOrDefault(other => other.State == SiteState.Active)?.Member
-            ?? throw new IOException(
-                "No other site has all of this site's data yet. Stop writing here, make sure another site is active, and try again.");
-        try
-        {
-            await running.Links.CallAsync(heir, SiteCalls.Leave, new SiteCalls.Nothing(), cancellationToken);
-        }
-        catch (IOException) when (running.Members.Last.IsOut(running.Context.Id))
-        {
-            // The answer says that this site is out, which is what it asked for.
-            return;
-        }
-    }
+    public ValueTask LeaveAsync(TimeSpan limit, CancellationToken cancellationToken) =>
+        new Departure(Running).LeaveAsync(limit, cancellationToken);
 
     /// <summary>Before the process stops: tells the other sites, and gives those that answer some time to fetch what waits.</summary>
     public async Task DrainAsync(TimeSpan limit)
@@ -171,7 +158,7 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
         {
             running.Members.IsLeaving = true;
             await TellAllAsync(SiteCalls.Hello, running.Members.Last.OthersOf(running.Context.Id));
-            await AwaitDrainedAsync(limit, anyOf: null, CancellationToken.None);
+            await new Departure(running).DrainAsync(limit);
         }
     }
 
@@ -215,52 +202,17 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
         _running = running;
     }
 
-    /// <summary>The sites that the rules send all objects to. For others nothing waits, although they lack some.</summary>
-    private async ValueTask<HashSet<ulong>> FindHeirsAsync(RunningSite running, CancellationToken cancellationToken)
+    private async ValueTask<bool> NoteAsync(string site, Func<ulong, string> entryOf, string text, CancellationToken cancellationToken)
     {
-        List<SiteMember> heirs = [.. running.Members.Last.OthersOf(running.Context.Id)];
-        for (string? after = ""; after is not null && heirs.Count > 0;)
+        RunningSite running = Running;
+        IReadOnlyList<SiteMember> others = (await running.Members.FindAsync(cancellationToken)).OthersOf(running.Context.Id);
+        if (others.Where(other => other.Name == site || Roster.NameOf(other.Id) == site).ToArray() is not [var found])
         {
-            BucketPage page = (await _parts.Store.ListBucketsAsync("", after, PageBuckets, cancellationToken)).Demand();
-            foreach (string bucket in page.Buckets.Select(bucket => bucket.Name).Where(running.Context.Shares))
-            {
-                ReplicationRules rules = await running.Rules.FindAsync(bucket, cancellationToken);
-                heirs.RemoveAll(other => rules.Filter is not null || !rules.Reaches(other));
-                if (heirs.Count == 0)
-                {
-                    throw new IOException($"No other site has all of this site's data: the rules exclude objects in the bucket {bucket}. "
-                        + "Replicate everything to one site, run 'cairn admin site repair', and try again. To abandon those objects, "
-                        + "run 'cairn admin site remove' at another site.");
-                }
-            }
-
-            after = page.Next;
+            return false;
         }
 
-        return [.. heirs.Select(heir => heir.Id)];
-    }
-
-    /// <summary>Waits for all connected sites, or for one of those that are named.</summary>
-    /// <returns>Those of them for which nothing has waited for a while.</returns>
-    private async ValueTask<IReadOnlyList<MemberStatus>> AwaitDrainedAsync(
-        TimeSpan limit, HashSet<ulong>? anyOf, CancellationToken cancellationToken)
-    {
-        long started = Time.GetTimestamp();
-        Dictionary<ulong, long> busy = [];
-        while (true)
-        {
-            MemberStatus[] connected =
-                [.. GetStatus().Others.Where(other => other.Breaker != BreakerState.Open && anyOf?.Contains(other.Member.Id) != false)];
-            Array.ForEach(connected, other =>
-                busy[other.Member.Id] = other.Pending == 0 ? busy.GetValueOrDefault(other.Member.Id, started) : Time.GetTimestamp());
-            MemberStatus[] drained = [.. connected.Where(other => Time.GetElapsedTime(busy[other.Member.Id]) >= Calm)];
-            if (drained.Length == connected.Length || (anyOf is not null && drained.Length > 0) || Time.GetElapsedTime(started) >= limit)
-            {
-                return drained;
-            }
-
-            await Task.Delay(Calm / 10, Time, cancellationToken);
-        }
+        await running.Members.ChangeAsync(roster => roster.With(entryOf(found.Id), text), cancellationToken);
+        return true;
     }
 
     private async ValueTask<IReadOnlyList<string>> TellAllAsync(

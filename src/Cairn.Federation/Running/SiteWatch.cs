@@ -1,6 +1,8 @@
 using Cairn.Federation.Formats;
+using Cairn.Federation.Items;
 using Cairn.Federation.Reporting;
 using Cairn.Federation.Streams;
+using Cairn.Federation.Transfers;
 
 namespace Cairn.Federation.Running;
 
@@ -15,7 +17,7 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
 
     private readonly SiteContext _site = running.Context;
     private readonly long _started = running.Context.Time.GetTimestamp();
-    private readonly SiteStream _stream = new(running.Context, running.Links, running.Items, running.Intake, running.Comparisons);
+    private readonly TransferQueue _queue = new(running);
     private readonly CancellationTokenSource _ended = new();
     private readonly List<Task> _jobs = [];
     private TimeSpan? _roundTrip;
@@ -26,27 +28,26 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
     /// <summary>True once this site has completed a resync from the other site.</summary>
     public bool WasCompared => _comparison?.Ended is not null;
 
-    /// <summary>Describes the versions of the other site that this one has skipped, or is null.</summary>
-    public string? Quarantined { get; private set; }
+    private SiteStream Stream => field ??= new(running, _queue);
 
     private string Greeting => $"Contacting site {first.Name}";
 
     private string Following => $"Following the changes of site {first.Name}";
 
-    private string Retrying => $"Retrying the quarantined versions of site {first.Name}";
-
     public void Start()
     {
+        _ = Stream;
         StartJob("site-heartbeat", Greeting, GreetAsync);
         StartJob("site-changes", Following, async (other, stopping) =>
         {
             bool isDue = IsDue(other);
-            await (isDue ? _stream.StepAsync(other, stopping) : _site.IsWorker ? ValueTask.CompletedTask : _stream.DisposeAsync());
+            await (_site.IsWorker ? Stream.LoadAsync(other.Id, stopping) : Stream.DisposeAsync());
+            await (isDue ? Stream.StepAsync(other, stopping) : ValueTask.CompletedTask);
             return isDue ? TimeSpan.Zero : IdlePause;
         });
         StartJob("site-confirm", $"Confirming changes to site {first.Name}", async (other, stopping) =>
         {
-            await (IsDue(other) ? _stream.SaveAsync(other, stopping) : ValueTask.CompletedTask);
+            await (IsDue(other) ? Stream.SaveAsync(other, stopping) : ValueTask.CompletedTask);
             return SavePause;
         });
 
@@ -59,14 +60,20 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
         StartJob("site-resync", $"Resyncing with site {first.Name}", async (other, stopping) =>
         {
             _comparison = await running.Comparisons.FindAsync(other.Id, stopping);
-            return IsDue(other) && await running.Comparisons.StepAsync(other, stopping) ? TimeSpan.Zero : IdlePause;
+            return IsDue(other) && await running.Comparisons.StepAsync(other, _queue, stopping) ? TimeSpan.Zero : IdlePause;
         });
         StartJob("site-clashes", $"Reading the clashes with site {first.Name}", async (other, stopping) =>
         {
             _join = await running.Items.Guard.FindAsync(other, stopping);
             return IdlePause;
         });
-        StartJob("site-quarantine", Retrying, RetryAsync);
+        StartJob("site-queue", $"Counting the transfers from site {first.Name}", async (other, stopping) =>
+        {
+            await (_site.IsWorker ? ValueTask.CompletedTask : _queue.DisposeAsync());
+            return _site.IsWorker ? await _queue.Reader.CountAsync(other, stopping) : IdlePause;
+        });
+        StartJob("site-transfers", $"Replicating objects from site {first.Name}", async (other, stopping) =>
+            IsDue(other) && !running.Problems.IsFull ? await _queue.Reader.LoadAsync(other, stopping) : IdlePause);
     }
 
     /// <summary>Stops the jobs and waits until they have ended.</summary>
@@ -74,9 +81,29 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
     {
         _ended.Cancel();
         await Task.WhenAll(_jobs);
-        await _stream.DisposeAsync();
+        await Stream.DisposeAsync();
+        await _queue.DisposeAsync();
         _ended.Dispose();
-        running.Work.Forget(SlotIntake.WorkOf(first));
+    }
+
+    /// <summary>Only the node that follows the other site knows this.</summary>
+    public SiteProgress GetProgress()
+    {
+        // The time is read first, because a state is queued before the time passes it.
+        DateTimeOffset? complete = Stream.Complete;
+        QueueReader.Census? queued = _queue.Reader.Length;
+        IEnumerable<string> waiting = running.Items.GetWaiting(first.Id).Select(BucketNamesakes.ItemOf).OfType<string>();
+        return new SiteProgress
+        {
+            Complete = queued is null ? null : complete,
+            IsResyncing = _comparison is not { IsOwed: false },
+            Queued = queued?.Count ?? 0,
+            QueuedBytes = queued?.Bytes ?? 0,
+            Oldest = queued?.Oldest,
+            Problems = [.. new[] { _queue.Reader.Problem, running.Intake.FindContradiction(first) }.OfType<string>()],
+            Unsettled = [.. waiting.Select(BucketNamesakes.BucketOf).Distinct()],
+            Clashes = running.Items.GetClashes(first.Id),
+        };
     }
 
     public MemberStatus GetStatus(SiteMember other)
@@ -88,23 +115,34 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
         IReadOnlyList<string> items = running.Items.GetWaiting(other.Id);
         string? failure = running.Work.FindProblem(Greeting) ?? running.Work.FindProblem(Following);
         JoinState? join = _join;
-        string? obstacle = running.Links.FindUnsupported(other) ?? running.Items.Guard.Describe(other, join);
+        SiteProgress progress = running.ProgressOf(other.Id);
+        string[] buckets = [.. (progress.Clashes ?? []).Select(bucket => Site.BucketClash + bucket)];
+        string? obstacle = running.Links.FindUnsupported(other) ?? running.Items.Guard.Describe(other, join) ?? (buckets.Length == 0 ? null
+            : $"Site {other.Name} has buckets of the same names that were created separately and have other policies or rules: "
+                + $"{string.Join(", ", buckets)}. Nothing in them is replicated or expires. Run 'cairn admin site keep NAME' at the "
+                + "site whose settings should apply to the objects of both.");
+        (Receipt Receipt, TimeSpan Age)? receipt = running.Members.FindReceipt(other.Id);
+        TimeSpan inLog = now - waiting?.Oldest is { Ticks: > 0 } age ? age : TimeSpan.Zero;
+        TimeSpan inQueue =
+            receipt is { Receipt.BehindMs: > 0 } told ? TimeSpan.FromMilliseconds(told.Receipt.BehindMs) + told.Age : default;
         return new MemberStatus(other, StateOf(heard))
         {
-            Clashes = [.. (join?.Clashes ?? []).Select(name => _site.Identities!.Describe(name))],
+            Clashes = [.. (join?.Clashes ?? []).Select(name => _site.Identities!.Describe(name)), .. buckets],
             Obstacle = obstacle,
             Version = heard?.Greeting.Version ?? "",
             LastSeen = now - heard?.Silence,
             RoundTrip = _roundTrip,
             ClockLead = heard?.Lead,
             Breaker = !running.Links.IsConnected(other) ? BreakerState.Open : failure is null ? BreakerState.Closed : BreakerState.HalfOpen,
-            Problem = failure ?? obstacle ?? running.Work.FindProblem(SlotIntake.WorkOf(other)) ?? Quarantined
+            Problem = failure ?? obstacle ?? (progress.Problems is [var stuck, ..] ? stuck : null)
                 ?? (items.Count == 0 ? null
                 : running.Ledger.LastFailure is { } last && items.Any(item => last.StartsWith(item + ": ", StringComparison.Ordinal)) ? last
                 : $"{items[0]} is waiting to be applied: its timestamp is in the future, a user that it refers to is missing, "
                     + "or a bucket of another account has the same name at this site."),
-            Pending = waiting?.Changes,
-            Behind = now - waiting?.Oldest is { Ticks: > 0 } age ? age : TimeSpan.Zero,
+            Pending = waiting?.Changes + (receipt?.Receipt.Queued ?? 0),
+            QueuedBytes = receipt?.Receipt.QueuedBytes ?? 0,
+            Behind = inLog > inQueue ? inLog : inQueue,
+            Complete = progress.Whole,
             Lag = ReplicationLag.Of(meter.GetLags()),
             Counts = meter.Counts,
             Comparing = _comparison is { Cursor: not null } run ? (run.Seen, run.Changed) : null,
@@ -128,16 +166,6 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
 
     private bool IsDue(SiteMember other) => _site.IsWorker && running.Links.IsConnected(other);
 
-    private async ValueTask<TimeSpan> RetryAsync(SiteMember other, CancellationToken stopping)
-    {
-        string? cause = IsDue(other) ? await running.Intake.RetryQuarantinedAsync(other, stopping) : null;
-        QuarantinedVersion[] left = await running.Intake.Quarantine.ListAsync(other, stopping);
-        Quarantined = left.Length == 0 ? null
-            : FormattableString.Invariant($"{left.Length} version(s) of site {other.Name} could not be replicated. ")
-                + $"Cairn retries them every minute. The first is {left[0].Name}. {cause}".TrimEnd();
-        return Quarantine.RetryPeriod;
-    }
-
     private async ValueTask<TimeSpan> GreetAsync(SiteMember other, CancellationToken stopping)
     {
         if (StateOf(running.Members.FindHeard(other.Id)) is var state && state != _told)
@@ -148,6 +176,7 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
         long asked = _site.Time.GetTimestamp();
         await running.Links.CallAsync(other, SiteCalls.Hello, new SiteCalls.Nothing(), stopping);
         _roundTrip = _site.Time.GetElapsedTime(asked);
+        running.Traffic.MeterOf(other.Id).NoteRoundTrip(_roundTrip.Value);
         return _site.Options.Heartbeat;
     }
 }

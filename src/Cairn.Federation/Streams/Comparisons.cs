@@ -1,4 +1,5 @@
 using Cairn.Federation.Formats;
+using Cairn.Federation.Transfers;
 using Cairn.Federation.Wire;
 using Cairn.Objects.Sites;
 
@@ -11,43 +12,80 @@ namespace Cairn.Federation.Streams;
 /// </remarks>
 internal sealed class Comparisons(SiteContext site, SiteLinks links, ItemExchange items, SlotIntake intake)
 {
+    /// <summary>A resync pauses while the transfer queue is longer than this.</summary>
+    private const int MostQueued = 20_000;
+
+    /// <summary>No later change waits for a page, so its small objects get more time than those of the log.</summary>
+    private static readonly TimeSpan PagePatience = TimeSpan.FromSeconds(10);
+
     public static string DocumentOf(ulong other) => $"sites/comparisons/{Roster.NameOf(other)}";
 
     public ValueTask<ComparisonCheckpoint?> FindAsync(ulong other, CancellationToken cancellationToken) =>
         site.FindAsync(DocumentOf(other), SiteJson.Default.ComparisonCheckpoint, cancellationToken);
 
     /// <summary>Has a comparison begin at the start, durably.</summary>
-    public async ValueTask WantAsync(ulong other, CancellationToken cancellationToken)
+    /// <param name="other">The other site.</param>
+    /// <param name="cancellationToken">It may or may not begin.</param>
+    /// <param name="isOwed">False if nothing suggests that this site lacks anything.</param>
+    public async ValueTask WantAsync(ulong other, CancellationToken cancellationToken, bool isOwed = true)
     {
+        ulong run = site.Draw();
+        await site.UpdateAsync(
+            DocumentOf(other), SiteJson.Default.ComparisonCheckpoint, stored => Begin(stored, run, isOwed), cancellationToken);
+    }
+
+    /// <summary>Remembers the rules that keep objects from this site, and starts a comparison if one of them is gone.</summary>
+    public async ValueTask NoteScopeAsync(ulong other, IReadOnlyList<string>? scope, CancellationToken cancellationToken)
+    {
+        string text = string.Join(' ', scope ?? []);
+        if (scope is null || ((await FindAsync(other, cancellationToken))?.Scope ?? "") == text)
+        {
+            return;
+        }
+
         ulong run = site.Draw();
         await site.UpdateAsync(
             DocumentOf(other),
             SiteJson.Default.ComparisonCheckpoint,
-            stored => new ComparisonCheckpoint(run, WalkCursor.Start, stored?.Ended, 0, 0),
+            stored => (stored?.Scope?.Split(' ', StringSplitOptions.RemoveEmptyEntries).Except(scope).Any() == true || stored is null
+                ? Begin(stored, run, isOwed: true)
+                : stored) with { Scope = text },
             cancellationToken);
     }
 
     /// <summary>Compares one page.</summary>
     /// <returns>There is more to do.</returns>
-    public async ValueTask<bool> StepAsync(SiteMember from, CancellationToken cancellationToken)
+    public async ValueTask<bool> StepAsync(SiteMember from, TransferQueue queue, CancellationToken cancellationToken)
     {
         ComparisonCheckpoint? before = await FindAsync(from.Id, cancellationToken);
         if (before?.Cursor is null)
         {
             bool isDue = (site.Time.GetUtcNow() - before?.Ended)?.Duration() > site.Options.ComparePeriod;
-            await (isDue ? WantAsync(from.Id, cancellationToken) : ValueTask.CompletedTask);
+            await (isDue ? WantAsync(from.Id, cancellationToken, isOwed: false) : ValueTask.CompletedTask);
             return isDue;
+        }
+
+        if (queue.Reader.Length?.Count > MostQueued)
+        {
+            return false;
+        }
+
+        if (before.Seen == 0)
+        {
+            intake.ForgetContradiction(from.Id);
         }
 
         long drops = (await site.Replicas.FindSiteAsync(cancellationToken)).Drops;
         Parcel<SiteCalls.WalkPlace> page =
             await links.CallAsync(from, SiteCalls.Walk, new SiteCalls.WalkPlace(before.Cursor), cancellationToken);
         await items.FetchAsync(from, cancellationToken);
-        int changed = await intake.MergeAllAsync(from, page.ReadStates(), drops, cancellationToken);
+        Offer offer = Offer.Read(page.Runs, page.Body.Unreadable, drops, site.Time.GetUtcNow());
+        int changed = await queue.TakeAsync(from, offer, PagePatience, cancellationToken);
         ComparisonCheckpoint after = before with
         {
             Cursor = page.Body.Cursor,
             Ended = page.Body.Cursor is null ? site.Time.GetUtcNow() : before.Ended,
+            IsOwed = before.IsOwed && page.Body.Cursor is not null,
             Seen = before.Seen + page.Runs.Count,
             Changed = before.Changed + changed,
         };
@@ -60,4 +98,7 @@ internal sealed class Comparisons(SiteContext site, SiteLinks links, ItemExchang
 
         return true;
     }
+
+    private static ComparisonCheckpoint Begin(ComparisonCheckpoint? stored, ulong run, bool isOwed) =>
+        new(run, WalkCursor.Start, stored?.Ended, 0, 0) { IsOwed = isOwed || stored?.IsOwed == true, Scope = stored?.Scope };
 }

@@ -5,6 +5,7 @@ using Cairn.Federation.Items;
 using Cairn.Federation.Members;
 using Cairn.Federation.Wire;
 using Cairn.Objects.Sites;
+using Cairn.Primitives.Ids;
 using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Federation.Streams;
@@ -29,6 +30,9 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
     /// <summary>The items of a site that wait here.</summary>
     public IReadOnlyList<string> GetWaiting(ulong other) => _partners.GetValueOrDefault(other)?.Waiting ?? [];
 
+    /// <summary>The buckets that clash with their namesakes at a site.</summary>
+    public IReadOnlyList<string> GetClashes(ulong other) => _partners.GetValueOrDefault(other)?.Clashes ?? [];
+
     /// <summary>Takes in what a site had when it was last heard of, unless that was done before.</summary>
     /// <returns>The names of the items that have to wait.</returns>
     public async ValueTask<IReadOnlyList<string>> FetchAsync(SiteMember from, CancellationToken cancellationToken)
@@ -48,6 +52,7 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
 
         bool IsDone() => members.FindHeard(from.Id)?.Greeting.Items == partner.Digest
             && partner.OwnWire == members.Own.Wire
+            && partner.OwnDigest == ledger.Digest
             && (partner.Waiting.Count == 0 || site.Time.GetElapsedTime(partner.Time) < RetryPause);
     }
 
@@ -68,6 +73,19 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
             [.. all.Where(item => wanted.Contains(item.Name))
                 .TakeWhile((item, index) => (size += item.Content?.Length ?? 0) <= MostContent || index == 0)],
             null);
+    }
+
+    /// <summary>Makes the settings of this site's buckets replace those of their namesakes at another site.</summary>
+    /// <returns>The names of those buckets.</returns>
+    public async ValueTask<IEnumerable<string>> KeepBucketsAsync(
+        SiteMember other, Func<string, bool> isChosen, CancellationToken cancellationToken)
+    {
+        RemoteItems remote = await ReadAsync(other, readsAll: false, cancellationToken);
+        ItemChange[] changes = [];
+        IReadOnlyList<string> waiting = await ledger.ApplyAsync(
+            () => new(new ItemPlan(changes = [.. new BucketNamesakes(ledger, remote, site.Id).PlanKeeping(isChosen)])), cancellationToken);
+        return changes.Where(change => change.Life is not null).Select(change => change.Name).Except(waiting)
+            .Select(BucketNamesakes.BucketOf);
     }
 
     /// <summary>Makes this site's version of clashing items replace that of another site.</summary>
@@ -151,17 +169,25 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
             (await ledger.ListAsync(cancellationToken)).ToDictionary(item => item.Name);
         RemoteItems remote = new();
         List<ItemChange> wanted = [];
+        HashSet<string> namesakes = [];
         for (string? after = ""; after is not null;)
         {
             (IReadOnlyList<ItemChange> page, after) = await AskAsync(new([], after));
             foreach (ItemChange item in page.Where(item => item.Stamp != default))
             {
                 remote.Authors.Add(item.Stamp.Site);
+                if (item.Life is not null)
+                {
+                    // A bucket's item is listed before its settings.
+                    remote.Buckets[item.Name] = item with { Content = "" };
+                    namesakes.UnionWith(BucketNamesakes.Differ(own.GetValueOrDefault(item.Name), item) ? [item.Name] : []);
+                }
+
                 if (IsIdentity(item) && item.Stamp == StampOf(item) && !readsAll)
                 {
                     remote.Identities[item.Name] = own[item.Name];
                 }
-                else if (IsIdentity(item) || item.Stamp.IsAfter(StampOf(item)))
+                else if (IsIdentity(item) || IsOfNamesake(item) || item.Stamp.IsAfter(StampOf(item)))
                 {
                     wanted.Add(item);
                 }
@@ -173,6 +199,7 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
         while (wanted.Count > 0 && (await AskAsync(new([.. wanted.Take(PageSize)], null))).Items is { Count: > 0 } some)
         {
             remote.Later.AddRange(some.Where(item => item.Stamp.IsAfter(StampOf(item))));
+            some.Where(IsOfNamesake).ToList().ForEach(item => remote.Settings[item.Name] = item);
             foreach (ItemChange item in some.Where(IsIdentity))
             {
                 remote.Identities[item.Name] = item;
@@ -188,6 +215,8 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
         return remote;
 
         bool IsIdentity(ItemChange item) => site.Identities?.Includes(item.Name) == true;
+
+        bool IsOfNamesake(ItemChange item) => namesakes.Contains(BucketNamesakes.ItemOf(item.Name) ?? "");
 
         ItemStamp StampOf(ItemChange item) => own.GetValueOrDefault(item.Name)?.Stamp ?? default;
 
@@ -222,27 +251,55 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
             }
         }
 
-        partner.Waiting =
-            await ledger.ApplyAsync(() => Guard.PlanAsync(from, remote, cancellationToken), cancellationToken);
+        HashSet<string> empty = [];
+        foreach (ItemChange namesake in remote.Buckets.Values.Where(bucket => remote.Settings.ContainsKey(bucket.Name)))
+        {
+            empty.UnionWith(await EmptyAsync(BucketNamesakes.BucketOf(namesake.Name), from, cancellationToken) ? [namesake.Name] : []);
+        }
+
+        BucketNamesakes? namesakes = null;
+        partner.Waiting = await ledger.ApplyAsync(
+            async () => (namesakes = new(ledger, remote, site.Id)).Plan(await Guard.PlanAsync(from, remote, cancellationToken), empty),
+            cancellationToken);
+        partner.Clashes = namesakes!.Clashes;
+        IReadOnlyList<ItemChange> items = await ledger.ListAsync(cancellationToken);
+        intake.Matches.Replace(from.Id, Match(from, items, remote, partner.Waiting));
+        partner.OwnDigest = ItemDigest.Compute(items.Select(item => KeyValuePair.Create(item.Name, item.Stamp)));
         partner.OwnWire = wire;
         partner.Time = site.Time.GetTimestamp();
         partner.Digest = ItemDigest.Compute(remote.Stamps);
     }
 
+    // An older site cannot tell namesakes apart. A new match waits for the bucket's settings, but an existing one does not.
+    private Dictionary<string, BucketId> Match(
+        SiteMember other, IReadOnlyList<ItemChange> items, RemoteItems remote, IReadOnlyList<string> waiting)
+    {
+        bool isOlder = remote.Buckets.Count == 0 && links.GetVersion(other) < ProtocolRange.WithIntegrity;
+        HashSet<string?> unsettled = [.. waiting.Select(BucketNamesakes.ItemOf)];
+        return items.Where(item => item is { Life: not null, Instance: not null })
+            .Where(item => isOlder || (remote.Buckets.GetValueOrDefault(item.Name) is { } theirs && !BucketNamesakes.Differ(item, theirs)))
+            .Select(item => (Bucket: BucketNamesakes.BucketOf(item.Name), Id: new BucketId(item.Instance!.Value), item.Name))
+            .Where(match => !unsettled.Contains(match.Name) || intake.Matches.Find(other.Id, match.Bucket) == match.Id)
+            .DistinctBy(match => match.Bucket).ToDictionary(match => match.Bucket, match => match.Id);
+    }
+
     /// <summary>Takes in the removals of a bucket that was deleted elsewhere, until something is found that stays.</summary>
-    private async ValueTask EmptyAsync(string bucket, SiteMember witness, CancellationToken cancellationToken)
+    /// <returns>Whether the bucket is empty now.</returns>
+    private async ValueTask<bool> EmptyAsync(string bucket, SiteMember witness, CancellationToken cancellationToken)
     {
         for (WalkCursor? cursor = new(bucket, "", null); cursor?.Bucket == bucket;)
         {
             (IReadOnlyList<SlotState> held, cursor) = await site.Replicas.WalkAsync(cursor, KeysAtOnce, cancellationToken);
             IReadOnlyList<SlotState> known = await intake.LookUpAsync(witness, SiteCalls.Lookup, held, cancellationToken);
             await Task.WhenAll(known.Where(state => state.Writes.Count == 0 && !state.IsUnknown)
-                .Select(removal => intake.MergeAsync(witness, removal, drops: 0, cancellationToken).AsTask()));
-            if (held.Zip(known, (here, there) => here.Merge(there)).Any(merged => merged.Writes.Count > 0))
+                .Select(removal => intake.MergeAsync(witness, removal, drops: 0, isQuick: true, cancellationToken).AsTask()));
+            if (held.Zip(known, (here, there) => here.Merge(there)).Any(merged => merged.Writes.Count > 0 || merged.IsUnreadable))
             {
-                return;
+                return false;
             }
         }
+
+        return true;
     }
 
     private sealed class Partner
@@ -258,6 +315,11 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
         /// This site's version at the last exchange. After an upgrade, all identities are read again.
         /// </summary>
         public byte? OwnWire { get; set; }
+
+        /// <summary>This site's digest after the last exchange. A new bucket here must be compared too.</summary>
+        public string? OwnDigest { get; set; }
+
+        public IReadOnlyList<string> Clashes { get; set; } = [];
 
         public long? FailingSince { get; set; }
 

@@ -1,5 +1,7 @@
 using Cairn.Federation.Formats;
+using Cairn.Federation.Items;
 using Cairn.Federation.Members;
+using Cairn.Federation.Rules;
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Changes;
@@ -15,21 +17,24 @@ namespace Cairn.Federation.Streams;
 /// order does no harm. What came from another site is passed on like everything else, without its bytes.
 /// Concurrency: any caller.
 /// </remarks>
-internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook rules, Traffic traffic)
+internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook rules, Traffic traffic, ItemLedger ledger, LogMarks marks)
 {
     /// <summary>Larger objects are fetched, so that a batch stays small.</summary>
     public const int MostBodyBytes = 64 << 10;
 
     private const string FollowerPrefix = "site:";
 
-    /// <summary>A batch ends with the group of states that takes it over this size.</summary>
+    /// <summary>A batch ends with the group of states that takes it over this size, apart from the data that rides along.</summary>
     private const int BatchBytes = PieceRange.MostBytes;
+
+    /// <summary>A batch takes no further segment once it has this many changes.</summary>
+    private const int BatchChanges = 1000;
 
     private const int ReadAtOnce = 16;
     private const int WalkedAtOnce = 1000;
 
-    /// <summary>A pull waits so long for the log to grow, and looks into memory so often meanwhile.</summary>
-    private static readonly (TimeSpan Longest, TimeSpan Period) Wait = (TimeSpan.FromSeconds(1), TimeSpan.FromMilliseconds(40));
+    /// <summary>A pull waits so long for the log to grow, and looks for changed items so often meanwhile.</summary>
+    private static readonly (TimeSpan Longest, TimeSpan Period) Wait = (TimeSpan.FromSeconds(1), TimeSpan.FromMilliseconds(100));
 
     private ChangeLog Changes => site.Store.Changes;
 
@@ -69,30 +74,39 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
     public async ValueTask<Parcel<SiteCalls.PullAnswer>> PullAsync(
         SiteMember from, Parcel<SiteCalls.PullRequest> request, CancellationToken token)
     {
+        long arrived = site.Time.GetTimestamp();
         (SiteCalls.Place after, int skip, long applied) = request.Body;
         traffic.MeterOf(from.Id).NoteApplied(applied);
-        if (await AwaitPageAsync(from, after, token) is not { } page)
+        marks.Want();
+        ChangeCursor cursor = new(Changes, FollowerOf(from, after.Generation), after.Position);
+        if (await AwaitPageAsync(from, after, cursor, token) is not { } first)
         {
             return new SiteCalls.PullAnswer(null, 0);
         }
 
-        List<ReadOnlyMemory<byte>> runs = [];
-        ObjectChange[] changes = [.. page.Changes.Skip(skip)];
-        int done = 0;
-        for (int size = 0; done < changes.Length && size < BatchBytes;)
+        // Under a limit for the whole site, only the transfer queue sends much data.
+        long limit = traffic.GetLimit(from);
+        Batch batch = new(limit > 0 && request.Body.BodyBytes > limit / 4 ? (int)(limit / 4) : request.Body.BodyBytes);
+        IReadOnlyList<string> scope = await FindScopeAsync(from, token);
+        for (ChangePage? page = first; page is not null;)
         {
-            byte[]?[] states = await Task.WhenAll(changes.Skip(done).Take(ReadAtOnce).Select(change => ReadAsync(from, change, token)));
-            done += states.Length;
-            size += states.Sum(state => state?.Length ?? 0);
-            runs.AddRange(states.OfType<byte[]>().Select(state => (ReadOnlyMemory<byte>)state));
+            int done = await ReadAsync(from, page, skip, batch, token);
+            skip = done < page.Changes.Count ? done : 0;
+            cursor.AdvanceTo(skip == 0 ? page.Position : cursor.Position);
+            page = skip == 0 && page.Changes.Count > 0 && batch.Changes < BatchChanges && batch.StateBytes < BatchBytes
+                && await cursor.ReadAsync(token) is { IsOk: true, Value: { HasGap: false, Changes.Count: > 0 } next } ? next : null;
         }
 
-        if (runs.Count > 0)
+        // The mark comes first, so that the greeting announces the items that were changed before it.
+        long? mark = marks.Find(cursor.Position);
+        SiteCalls.PullAnswer answer = new(cursor.Position, skip)
         {
-            traffic.MeterOf(from.Id).NoteServed(page.Position, changes.Take(done).Min(change => change.Time), runs.Count);
-        }
-
-        return new(done == changes.Length ? new SiteCalls.PullAnswer(page.Position, 0) : new(after.Position, skip + done), runs);
+            MarkMs = mark is { } time ? (long)Math.Floor(site.Time.GetElapsedTime(arrived, time).TotalMilliseconds) : null,
+            Scope = [.. scope.Union(await FindScopeAsync(from, token))],
+            Unreadable = batch.Unreadable,
+            ServedMs = (long)site.Time.GetElapsedTime(arrived).TotalMilliseconds,
+        };
+        return new(answer, batch.Runs);
     }
 
     public async ValueTask<Parcel<SiteCalls.WalkPlace>> WalkAsync(
@@ -108,7 +122,7 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
             {
                 try
                 {
-                    SlotState offered = await rules.OfferAsync(state, from, token);
+                    SlotState offered = await rules.OfferWithLocksAsync(state, from, token);
                     runs.AddRange(offered.IsUnknown ? [] : [SlotCodec.Encode(offered)]);
                 }
                 catch (RecordFormatException) when (state.Writes.Count == 0)
@@ -120,7 +134,8 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
 
             if (limit == 1 || runs.Sum(run => (long)run.Length) <= BatchBytes)
             {
-                return new(new SiteCalls.WalkPlace(next), runs);
+                await ledger.RefreshAsync(token);
+                return new(new(next) { Unreadable = [.. states.Where(state => state.IsUnreadable).Select(state => state.Name)] }, runs);
             }
         }
     }
@@ -145,9 +160,11 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
         foreach (SlotName name in names.TakeWhile((_, index) => index < 3 || runs.Sum(run => run.Length) < BatchBytes))
         {
             SlotState state = identity.Shares(name.Bucket) ? await site.Replicas.ReadAsync(name, -1, token) : new SlotState(name);
-            runs.Add(SlotCodec.Encode(await rules.OfferAsync(state, from, token)));
+            runs.Add(SlotCodec.Encode(request.Body.IsForRepair ? state : await rules.OfferWithLocksAsync(state, from, token)));
         }
 
+        // The greeting must announce the buckets to which these states belong.
+        await ledger.RefreshAsync(token);
         return new(new SiteCalls.Fence(identity.Drops), runs);
     }
 
@@ -199,7 +216,7 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
         $"{FollowerPrefix}{Roster.NameOf(other.Id)}:{Roster.NameOf(generation)}";
 
     /// <returns>Null if the follower has expired, or if one of the two sites was restored to an earlier state.</returns>
-    private async ValueTask<ChangePage?> AwaitPageAsync(SiteMember from, SiteCalls.Place after, CancellationToken token)
+    private async ValueTask<ChangePage?> AwaitPageAsync(SiteMember from, SiteCalls.Place after, ChangeCursor cursor, CancellationToken token)
     {
         (long started, string items, string follower) = (site.Time.GetTimestamp(), members.Items(), FollowerOf(from, after.Generation));
         ChangeFollower? known = (await Changes.ListFollowersAsync(token)).Demand().FirstOrDefault(other => other.Name == follower);
@@ -214,7 +231,6 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
             }
         }
 
-        ChangeCursor cursor = new(Changes, follower, after.Position);
         while (true)
         {
             ObjectResult<ChangePage> read = await cursor.ReadAsync(token);
@@ -225,7 +241,7 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
 
             while (cursor.IsIdle && items == members.Items() && site.Time.GetElapsedTime(started) < Wait.Longest)
             {
-                await Task.Delay(Wait.Period, site.Time, token);
+                await cursor.WaitAsync(Wait.Period, token);
             }
 
             if (page.Changes.Count > 0 || cursor.IsIdle)
@@ -235,7 +251,39 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
         }
     }
 
-    private async Task<byte[]?> ReadAsync(SiteMember from, ObjectChange change, CancellationToken token)
+    private async ValueTask<IReadOnlyList<string>> FindScopeAsync(SiteMember to, CancellationToken token)
+    {
+        await ledger.RefreshAsync(token);
+        return rules.DescribeScope(to, ledger.BucketRules);
+    }
+
+    /// <returns>The number of the page's changes that have been sent.</returns>
+    private async ValueTask<int> ReadAsync(SiteMember to, ChangePage page, int skip, Batch batch, CancellationToken token)
+    {
+        (int done, int before) = (skip, batch.Runs.Count);
+        while (done < page.Changes.Count && (batch.StateBytes < BatchBytes || done == skip))
+        {
+            int mostBodyBytes = batch.BodyBytes <= 0 ? -1 : MostBodyBytes;
+            SlotState?[] states =
+                await Task.WhenAll(page.Changes.Skip(done).Take(ReadAtOnce).Select(change => ReadAsync(to, change, mostBodyBytes, token)));
+            done += states.Length;
+            batch.Changes += states.Length;
+            foreach (SlotState state in states.OfType<SlotState>())
+            {
+                batch.Add(state);
+            }
+        }
+
+        if (batch.Runs.Count > before)
+        {
+            traffic.MeterOf(to.Id)
+                .NoteServed(page.Position, page.Changes.Take(done).Skip(skip).Min(change => change.Time), batch.Runs.Count - before);
+        }
+
+        return done;
+    }
+
+    private async Task<SlotState?> ReadAsync(SiteMember to, ObjectChange change, int mostBodyBytes, CancellationToken token)
     {
         if (await site.Replicas.FindSlotAsync(change, token) is not { } name)
         {
@@ -245,21 +293,52 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
         SlotState state;
         try
         {
-            state = await site.Replicas.ReadAsync(name, change.IsAmendment ? -1 : MostBodyBytes, token);
+            state = await site.Replicas.ReadAsync(name, change.IsAmendment ? -1 : mostBodyBytes, token);
         }
         catch (IOException failure) when (failure is DataUnavailableException or RecordFormatException)
         {
-            // The version or its bucket is unparsable. If it becomes readable, the next comparison finds it.
-            return null;
+            // The version or its bucket is unparsable. The other site queues the name, and asks again until it is readable or gone.
+            return new SlotState(name) { IsUnreadable = true };
         }
 
-        if (state.From == from.Id || (state = await rules.OfferAsync(state, from, token)).IsUnknown)
+        if (state.From == to.Id || (state = await rules.OfferWithLocksAsync(state, to, token)).IsUnknown)
         {
             return null;
         }
 
-        await traffic.AwaitTurnAsync(
-            name.Bucket, await rules.FindAsync(name.Bucket, token), state.Writes.Sum(write => write.Body?.Length ?? 0), token);
-        return SlotCodec.Encode(state);
+        ReplicationRules ofBucket = await rules.FindAsync(name.Bucket, token);
+        return state.Writes is [{ Body: { } body } only] && !traffic.TryTake(name.Bucket, ofBucket, body.Length)
+            ? state with { Writes = [only with { Body = null }] }
+            : state;
+    }
+
+    /// <param name="bodyBytes">As in the request. Without it, the data counts toward the size of the batch.</param>
+    private sealed class Batch(int? bodyBytes)
+    {
+        public List<ReadOnlyMemory<byte>> Runs { get; } = [];
+
+        public List<SlotName> Unreadable { get; } = [];
+
+        public int Changes { get; set; }
+
+        public int StateBytes { get; private set; }
+
+        /// <summary>How much more data may ride along.</summary>
+        public int? BodyBytes { get; private set; } = bodyBytes;
+
+        public void Add(SlotState state)
+        {
+            if (state.IsUnreadable)
+            {
+                Unreadable.Add(state.Name);
+                return;
+            }
+
+            int data = BodyBytes is null ? 0 : state.Writes.Sum(write => write.Body?.Length ?? 0);
+            bool fits = !(data > BodyBytes);
+            Runs.Add(SlotCodec.Encode(fits ? state : state with { Writes = [.. state.Writes.Select(write => write with { Body = null })] }));
+            StateBytes += Runs[^1].Length - (fits ? data : 0);
+            BodyBytes -= data;
+        }
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Cairn.Federation.Formats;
 using Cairn.Federation.Members;
 using Cairn.Federation.Wire;
@@ -29,7 +30,8 @@ internal sealed class RemovalSweep(SiteContext site, Membership members, SiteLin
         TimeSpan period = site.Options.RemovalsKept / 2;
         Roster roster = await members.FindAsync(cancellationToken);
         IReadOnlyList<SiteMember> others = roster.OthersOf(site.Id);
-        if (!others.All(links.IsConnected))
+        Standing standing = await members.FindStandingAsync(cancellationToken);
+        if (!others.All(links.IsConnected) || standing.IsBehind(site.Id, standing.Burials))
         {
             return period;
         }
@@ -53,6 +55,7 @@ internal sealed class RemovalSweep(SiteContext site, Membership members, SiteLin
     // (1)
     public async ValueTask<Parcel<SiteCalls.Burial>> BuryAsync(Parcel<SiteCalls.Nothing> removals, CancellationToken cancellationToken)
     {
+        ConcurrentDictionary<SlotName, bool> standingVersions = new();
         await ForEachAsync(removals, async removal =>
         {
             MergeRequest request = await rules.RequestAsync(removal, cancellationToken) with { IsFenced = true };
@@ -60,13 +63,18 @@ internal sealed class RemovalSweep(SiteContext site, Membership members, SiteLin
             {
                 throw new IOException("A tombstone has a timestamp ahead of this site's clock. Synchronize the clocks.");
             }
+
+            standingVersions[removal.Name] = removal.IsPurged && await site.Replicas.HasAsync(removal.Name, cancellationToken);
         });
         Standing standing = await members.ChangeStandingAsync(
             known => known.IsBehind(site.Id, known.Burials) ? null : known with { Burials = known.Burials + 1 }, cancellationToken);
         Roster roster = await members.FindAsync(cancellationToken);
         return standing.IsBehind(site.Id, standing.Burials)
             ? throw new IOException("This site was restored from a backup and is catching up.")
-            : new SiteCalls.Burial(standing.Burials, [.. roster.OthersOf(site.Id).Select(other => other.Id).Append(site.Id).Order()]);
+            : new SiteCalls.Burial(standing.Burials, [.. roster.OthersOf(site.Id).Select(other => other.Id).Append(site.Id).Order()])
+            {
+                Lost = [.. removals.ReadStates().Index().Where(one => standingVersions[one.Item.Name]).Select(one => one.Index)],
+            };
     }
 
     public async ValueTask<Parcel<SiteCalls.Nothing>> ForgetAsync(Parcel<SiteCalls.Nothing> removals, CancellationToken cancellationToken)
@@ -93,6 +101,14 @@ internal sealed class RemovalSweep(SiteContext site, Membership members, SiteLin
             others.Select(async other => await links.CallAsync(other, SiteCalls.Bury, removals, token))
                 .Append(BuryAsync(removals, token).AsTask()));
         if (!burials.All(burial => burial.Body.Members.SequenceEqual(ids.Order()))) // (2)
+        {
+            return;
+        }
+
+        // A purge that has lost against a lock stays until every site has the version again, because lifecycle looks for it.
+        Dictionary<int, int> lost = burials.SelectMany(burial => burial.Body.Lost ?? []).CountBy(index => index).ToDictionary();
+        removals = removals with { Runs = [.. removals.Runs.Where((_, index) => lost.GetValueOrDefault(index) % ids.Length == 0)] };
+        if (removals.Runs.Count == 0)
         {
             return;
         }

@@ -12,6 +12,8 @@ namespace Cairn.Federation.Sweeps;
 /// <remarks>
 /// Such a site may hold what the others have removed and forgotten since. A write that is older than that forgetting, and that no
 /// other site knows, goes into the conflict log: it does not come back, and is not destroyed on a guess either.
+/// A store that was restored before it became a site does the same when it meets its first site, but only for the writes of sites that
+/// took part in the forgetting.
 /// Until that is done, other sites take nothing from this one. Failure: it begins again.
 /// </remarks>
 internal sealed class RestoreSweep(
@@ -29,24 +31,35 @@ internal sealed class RestoreSweep(
 
         // A site that joined later, or is behind itself, cannot tell what was removed.
         IReadOnlyList<SiteMember> others = (await members.FindAsync(cancellationToken)).OthersOf(site.Id);
+        bool isSeed = site.IsSeeded && standing.Burials == 0;
+        if (isSeed && !others.Any(other => members.FindHeard(other.Id) is not null))
+        {
+            return;
+        }
+
+        SiteMember[] candidates = [.. others.Where(other => standing.Forgotten.ContainsKey(other.Id) && standing.ForgottenAt != default)];
         SiteMember[] witnesses =
         [
-            .. others.Where(other => links.IsConnected(other) && standing.Forgotten.ContainsKey(other.Id)
-                && members.FindHeard(other.Id)?.Greeting is { IsJoining: false } heard
-                && !standing.IsBehind(other.Id, heard.Standing.Burials)),
+            .. candidates.Where(other => links.IsConnected(other) && members.FindHeard(other.Id)?.Greeting is { } heard
+                && (isSeed || !heard.IsJoining) && !standing.IsBehind(other.Id, heard.Standing.Burials)),
         ];
-        if (witnesses.Length == 0 && others.Count > 0)
+        if (witnesses.Length == 0 && (isSeed ? candidates.Length : others.Count) > 0)
         {
             throw new IOException(
                 "This site was restored from a backup and is waiting for a site that was not restored. Start such a site, "
                 + "or remove all other sites from the federation.");
         }
 
-        Log.Restored(site.Logger);
-        for (WalkCursor? cursor = WalkCursor.Start; cursor is not null;)
+        if (witnesses.Length > 0)
+        {
+            Log.Restored(site.Logger);
+        }
+
+        for (WalkCursor? cursor = witnesses.Length > 0 ? WalkCursor.Start : null; cursor is not null;)
         {
             (IReadOnlyList<SlotState> page, cursor) = await site.Replicas.WalkAsync(cursor, PageSize, cancellationToken);
-            await SweepAsync([.. page.Where(state => state.Writes.Count > 0)], witnesses, standing.ForgottenAt, cancellationToken);
+            SlotState[] held = [.. page.Where(state => state.Writes.Any(write => !isSeed || IsOfWitnessedSite(write)))];
+            await SweepAsync(held, witnesses, standing.ForgottenAt, cancellationToken);
         }
 
         foreach (SiteMember other in others)
@@ -57,6 +70,8 @@ internal sealed class RestoreSweep(
         await site.Replicas.FenceAsync(cancellationToken);
         await members.ChangeStandingAsync(
             known => known with { Burials = Math.Max(known.Burials, standing.Forgotten[site.Id]) }, cancellationToken);
+
+        bool IsOfWitnessedSite(SharedWrite write) => write.Id.Site != site.Id && standing.Forgotten.ContainsKey(write.Id.Site);
     }
 
     private async ValueTask SweepAsync(SlotState[] held, SiteMember[] witnesses, DateTimeOffset forgotten, CancellationToken token)

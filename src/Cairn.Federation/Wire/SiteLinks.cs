@@ -111,7 +111,10 @@ internal sealed class SiteLinks(SiteContext site, Membership members, Traffic tr
         NodeLink link, SiteMember? to, SiteCall<TRequest, TAnswer> call, Parcel<TRequest> request, CancellationToken cancellationToken)
     {
         Envelope sent = new(
-            await members.GreetAsync(to?.Id ?? 0, cancellationToken),
+            await members.GreetAsync(to?.Id ?? 0, cancellationToken) with
+            {
+                Receipt = call.HasReceipts && to is not null ? members.WriteReceipt(to) : null,
+            },
             JsonSerializer.SerializeToUtf8Bytes(request.Body, call.Request),
             request.Runs);
         Frame frame = Frame.To(ServiceNumbers.Sites, call.Operation);
@@ -121,7 +124,7 @@ internal sealed class SiteLinks(SiteContext site, Membership members, Traffic tr
             traffic.NoteSent(to, frame.PayloadLength, saved);
         }
 
-        Envelope answer = await SendAsync(link, frame, cancellationToken);
+        Envelope answer = await SendAsync(link, call.Lane, frame, cancellationToken);
         string? refusal = await members.AdmitAsync(answer.Greeting, call.AllowsRestored, sent.Greeting.Standing, cancellationToken);
 
         // A request that was long on its way shows an old standing, as one of a restored site does.
@@ -136,13 +139,14 @@ internal sealed class SiteLinks(SiteContext site, Membership members, Traffic tr
                 answer.Runs);
     }
 
-    private async ValueTask<Envelope> SendAsync(NodeLink link, Frame request, CancellationToken cancellationToken)
+    private async ValueTask<Envelope> SendAsync(NodeLink link, SiteLane lane, Frame request, CancellationToken cancellationToken)
     {
         using CancellationTokenSource deadline = new(LongestCall, site.Time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {
-            using CallReply reply = await link.CallAsync(request, either.Token);
+            using CallReply reply =
+                await (lane == SiteLane.Calls ? link.CallAsync(request, either.Token) : link.CallAsync(request, (uint)lane, either.Token));
             return reply.IsOk ? Envelope.Read(reply.Payload) : throw new IOException(reply.Status switch
             {
                 CallStatus.Lost => link.Problem?.Contains($"{link.Address}", StringComparison.Ordinal) == true

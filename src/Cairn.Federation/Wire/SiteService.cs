@@ -35,13 +35,16 @@ internal sealed class SiteService(Membership members, Traffic traffic, SiteLinks
                 refusal = $"Site {members.Own.Name} reports: {failure.Message}";
             }
 
-            Greeting greeting = await members.GreetAsync(from.Id, cancellationToken) with { Refusal = refusal };
+            Greeting greeting = await members.GreetAsync(from.Id, cancellationToken) with
+            {
+                Refusal = refusal, Receipt = call.HasReceipts && refusal is null ? members.WriteReceipt(from) : null,
+            };
             byte[] json = answer is null ? [] : JsonSerializer.SerializeToUtf8Bytes(answer.Body, call.Answer);
             Frame frame = Frame.Rent(FrameKind.Response, answer?.Runs.Sum(run => run.Length) ?? 0);
             int saved = new Envelope(greeting, json, answer?.Runs ?? []).WriteTo(frame, traffic.Compresses(from));
             if (call.IsBulk && answer is { Runs.Count: > 0 })
             {
-                await traffic.AwaitTurnAsync(from, frame.PayloadLength, cancellationToken);
+                await traffic.AwaitTurnAsync(from, frame.PayloadLength, isFirst: call.HasReceipts, cancellationToken);
                 traffic.NoteSent(from, frame.PayloadLength, saved);
             }
 

@@ -41,7 +41,8 @@ public static class ObjectErrors
         ObjectError.WriteQuorumLost => S3Error.ServiceUnavailable.Because(
             "Write quorum lost: too few drives are accepting writes. Nothing was changed; try again."),
         ObjectError.SiteQuorumLost => S3Error.ServiceUnavailable.Because(
-            "Too few sites are responding for the replication mode. Nothing was changed; try again, or write to a site in the majority."),
+            "Too few sites are responding for the replication mode, or this site is leaving its federation or has left it. "
+            + "Nothing was changed; try again, or write to a site in the majority."),
         ObjectError.OutcomeUnknown => S3Error.OutcomeUnknown,
         ObjectError.StorageFull => S3Error.StorageFull,
         ObjectError.QuotaExceeded => S3Error.QuotaExceeded,

@@ -34,12 +34,13 @@ public sealed class ExactCopies
     private readonly StoreEngine _engine;
     private readonly BucketCatalog _buckets;
     private readonly VersionRequirement _requirement;
+    private readonly SiteRecords _site;
     private readonly SlotWalk _walk;
     private readonly ExtraParity _parity;
 
     internal ExactCopies(StoreEngine engine, BucketCatalog buckets, SiteRecords site, VersionRequirement requirement)
     {
-        (_engine, _buckets, _requirement) = (engine, buckets, requirement);
+        (_engine, _buckets, _requirement, _site) = (engine, buckets, requirement, site);
         _walk = new SlotWalk(engine, buckets, site, new SlotReader(engine, buckets, site));
         _parity = new ExtraParity(engine, requirement);
     }
@@ -87,6 +88,7 @@ public sealed class ExactCopies
     public async IAsyncEnumerable<(string Key, ExactVersion[] Versions)> ListAsync(
         BucketId bucket, string first, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        ulong own = await FindSiteAsync(cancellationToken);
         string current = "";
         Stack<ExactVersion> versions = [];
         WalkCursor? cursor = new("", first, null);
@@ -102,7 +104,7 @@ public sealed class ExactCopies
                 }
 
                 current = key;
-                versions.Push(Describe(RegisterNames.OfObject(bucket, key), value));
+                versions.Push(Describe(own, RegisterNames.OfObject(bucket, key), value));
             }
         }
 
@@ -133,7 +135,7 @@ public sealed class ExactCopies
                 throw new DataUnavailableException("Its record is malformed, or a newer release wrote it.");
             }
 
-            HeldWrite held = new(0, register, value);
+            HeldWrite held = new(await FindSiteAsync(cancellationToken), register, value);
             if (held.Record.Pieces.Count == 0 || await TryReadDataAsync(held, takeBlock, cancellationToken))
             {
                 return new ExactVersion(held);
@@ -164,7 +166,7 @@ public sealed class ExactCopies
 
         // The data must stay unless the write has certainly failed. A canceled write may still take effect.
         staged.IsKept = true;
-        RegisterDraft draft = staged.DraftOf(version.Id, version.Write, lineage: null);
+        RegisterDraft draft = staged.DraftOf(version.Id, version.Write, version.Lineage);
         ObjectResult<RegisterValue?> written = await CreateAsync(staged.Register, draft, cancellationToken);
         staged.IsKept = written.Error is ObjectError.None or ObjectError.OutcomeUnknown;
         await staged.EnsureSpareShardsAsync(_parity, written.Demand());
@@ -178,11 +180,11 @@ public sealed class ExactCopies
     }
 
     // An unparsable version is listed as an empty one, so that reading it reports the problem.
-    private static ExactVersion Describe(RegisterKey register, RegisterValue value)
+    private static ExactVersion Describe(ulong site, RegisterKey register, RegisterValue value)
     {
         if (VersionRecordCodec.CanParse(value))
         {
-            return new ExactVersion(new HeldWrite(0, register, value));
+            return new ExactVersion(new HeldWrite(site, register, value));
         }
 
         VersionRecord empty = new() { StorageClass = StorageClasses.Standard };
@@ -214,6 +216,10 @@ public sealed class ExactCopies
             return new ReadOnlyMemory<byte>(await own, start, range.Count);
         }
     }
+
+    // A backup must not fail because the identity is damaged. Its versions then count as those of a store that was no site.
+    private async ValueTask<ulong> FindSiteAsync(CancellationToken cancellationToken) =>
+        await _site.FindAsync(cancellationToken) is { Error: not ObjectError.RecordDamaged } site ? site.Demand()?.Id ?? 0 : 0;
 
     private ValueTask<ObjectResult<RegisterValue?>> CreateAsync(RegisterKey register, RegisterDraft draft, CancellationToken token) =>
         _engine.Quorum.MutateAsync(

@@ -12,10 +12,24 @@ public sealed class ExactVersion
     public ExactVersion(VersionId id, Ballot birth, ReadOnlySpan<byte> record)
     {
         Id = id;
-        Write = new SharedWrite(new WriteId(0, birth), VersionRecordCodec.Decode(record, data: null, withParts: true), default);
+        VersionRecord decoded = VersionRecordCodec.Decode(record, data: null, withParts: true);
+        Lineage = decoded.Fields.Lineage is { Site: not 0 } lineage ? lineage : null;
+        Write = new SharedWrite(new WriteId(0, birth), decoded with { Fields = decoded.Fields.WithLineage(null) }, default);
     }
 
-    internal ExactVersion(HeldWrite held) => (Id, Write) = (held.Value.Slot, held.Write);
+    internal ExactVersion(HeldWrite held)
+    {
+        (Id, Write) = (held.Value.Slot, held.Write);
+
+        // The conflict log is not saved, so the vector must not claim that its writes were replaced.
+        IEnumerable<WriteId> known = held.Lineage.Vector.Latest.Where(write => held.Lineage.Hidden.All(lost => lost.Site != write.Site));
+        Lineage = held.Write.Id.Site == 0 ? null : new Lineage
+        {
+            Site = held.Write.Id.Site,
+            Vector = known.Aggregate(SiteVector.Empty, static (vector, write) => vector.With(write)),
+            Amended = held.Lineage.Amended,
+        };
+    }
 
     public VersionId Id { get; }
 
@@ -28,18 +42,22 @@ public sealed class ExactVersion
     /// <summary>
     /// Identifies the stored bytes within their key. It stays the same when tags, locks or the master key change, and after a restore.
     /// </summary>
-    public string ContentId => $"{Birth}/{Write.ETag}/{(Write.Record.Fields.Encryption?.Home?.Pieces is [var first, ..] ? first : null)}";
+    public string ContentId => Write.ContentId;
 
     internal SharedWrite Write { get; }
 
-    public byte[] EncodeRecord() => VersionRecordCodec.Encode(Write.Record);
+    /// <summary>It names all sites explicitly, because the restored store is another site. Null if the saved store was none.</summary>
+    internal Lineage? Lineage { get; }
+
+    private VersionRecord Record => Write.Record with { Fields = Write.Record.Fields.WithLineage(Lineage) };
+
+    public byte[] EncodeRecord() => VersionRecordCodec.Encode(Record);
 
     /// <summary>Whether the records differ at most in their erasure codes, which a restore does not use.</summary>
     public bool HasSameRecord(ExactVersion other)
     {
         ArgumentNullException.ThrowIfNull(other);
-        return VersionRecordCodec.EncodeWithoutCodes(Write.Record).AsSpan()
-            .SequenceEqual(VersionRecordCodec.EncodeWithoutCodes(other.Write.Record));
+        return VersionRecordCodec.EncodeWithoutCodes(Record).AsSpan().SequenceEqual(VersionRecordCodec.EncodeWithoutCodes(other.Record));
     }
 
     /// <summary>Whether the version needs a master key that is not among the given ones.</summary>

@@ -11,6 +11,9 @@ public sealed record SharedItem(string Content, string Fingerprint)
     /// <summary>The content with its secrets encrypted. A fingerprint of any part of it may be stored.</summary>
     public string Sealed { get; init; } = Content;
 
+    /// <summary>Of the item that says that a bucket exists: the bucket's ID at this site.</summary>
+    public ulong? Instance { get; init; }
+
     /// <summary>An item without a secret; null for null.</summary>
     [return: System.Diagnostics.CodeAnalysis.NotNullIfNotNull(nameof(content))]
     public static SharedItem? Of(string? content) =>

@@ -36,6 +36,10 @@ public sealed class ChangeCursor(ChangeLog log, string follower, long? start)
         return page;
     }
 
+    /// <summary>Waits while the cursor is idle, but no longer than a timeout.</summary>
+    public Task WaitAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
+        _idleSince is { } mark ? log.News.WaitAsync(mark, timeout, cancellationToken) : Task.CompletedTask;
+
     /// <summary>Records that the log has been processed up to a position. The cursor never moves backwards.</summary>
     public void AdvanceTo(long position)
     {

@@ -49,6 +49,7 @@ public sealed class ChangeLog
     private readonly DocumentCatalog _documents;
     private readonly VersionRequirement _requirement;
 
+    private readonly LogBarrier _barrier;
     private readonly RecentEvent _halfFull;
     private readonly RecentEvent _full;
 
@@ -63,6 +64,8 @@ public sealed class ChangeLog
         Segments = new ChangeSegments(engine, requirement);
         News = new ChangeNews(engine, peers);
         Peers = new DeliveryPeers(engine);
+        Commits = new ChangeNews(engine, peers: null);
+        _barrier = new LogBarrier(engine, Peers);
         Own = new OwnFollowers(engine, this);
         _halfFull = new RecentEvent(engine.Environment.Time);
         _full = new RecentEvent(engine.Environment.Time);
@@ -83,10 +86,23 @@ public sealed class ChangeLog
 
     internal ChangeNews News { get; }
 
+    /// <summary>Tells the merger that this node has committed a change for which somebody waits.</summary>
+    internal ChangeNews Commits { get; }
+
     internal OwnFollowers Own { get; }
 
     /// <summary>Every node knows the log, so that somebody may follow it.</summary>
     internal bool IsPossible => _requirement.IsMet(ProtocolRange.WithChanges);
+
+    /// <summary>Shortens the delay of a lone change from now on, for a follower that is sensitive to it.</summary>
+    public void Hurry() => _engine.Commits.Noted = Commits.Receive;
+
+    /// <summary>Returns a position up to which the log has every change that was acknowledged before the call.</summary>
+    /// <returns>Null if too few drives confirm that.</returns>
+    public async ValueTask<long?> FindCompleteAsync(CancellationToken cancellationToken) =>
+        await _barrier.TryPassAsync(cancellationToken) && await FindEndAsync(cancellationToken) is { Error: ObjectError.None } end
+            ? end.Value
+            : null;
 
     /// <summary>Has every node agree that there can be followers; there is no way back to programs that know none.</summary>
     /// <returns>Null: there can. Otherwise, in a sentence, what is in the way and what to do.</returns>

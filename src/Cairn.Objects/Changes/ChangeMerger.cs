@@ -41,7 +41,6 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
 
     private readonly HashSet<Ballot> _known = [];
     private readonly Queue<Ballot> _order = new();
-    private readonly Job _job = engine.Jobs.Add("changes");
 
     // Merging is unnamed work, because nodes that disagree on who merges first would compete for every segment.
     private readonly ChangeTurn<Ballot> _merging = new(engine, work: null);
@@ -55,10 +54,14 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
     private long _last;
     private bool _isEnd;
 
+    // The state of the commits before the last turn, and whether the last segment had a single change.
+    private (long Count, long Time) _commits;
+    private bool _isLone = true;
+
     private TimeSpan IdleDelay => engine.Environment.Time.GetAlignedDelay(Period);
 
-    public Task RunAsync(CancellationToken stopping) => _job.RunAsync(
-        async token => log.IsPossible ? await TakeTurnAsync(token) : IdleDelay, stopping);
+    public Task RunAsync(CancellationToken stopping) => engine.Jobs.Add("changes", JobPolicy.Default with { WaitAsync = WaitAsync })
+        .RunAsync(async token => log.IsPossible ? await TakeTurnAsync(token) : IdleDelay, stopping);
 
     /// <summary>How long notes wait for others to share their segment.</summary>
     /// <remarks>
@@ -118,11 +121,18 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
         return isSealed && areDropped && noted.Any(page => page.Value?.Count == PageSize);
     }
 
+    // A lone change is sealed at once. As soon as two share a segment, the merger keeps its period, so that load makes no more segments.
+    private Task WaitAsync(TimeSpan pause, CancellationToken stopping) => _isLone && engine.Commits.Noted is not null
+        ? log.Commits.WaitAsync(_commits, pause, stopping)
+        : Task.Delay(pause, engine.Environment.Time, stopping);
+
     private async ValueTask<TimeSpan> TakeTurnAsync(CancellationToken stopping)
     {
+        _commits = log.Commits.GetMark();
         bool hasRemoved = await MaintainAsync(stopping);
         if (!await IsDueAsync())
         {
+            _isLone = _merging.IsAtRest;
             return hasRemoved ? TimeSpan.Zero : IdleDelay;
         }
 
@@ -217,7 +227,7 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
         }
         else if (error == ObjectError.None)
         {
-            _last = next;
+            (_last, _isLone) = (next, segment.Count == 1);
             _merging.Keep();
             Remember(segment);
             log.News.Announce();

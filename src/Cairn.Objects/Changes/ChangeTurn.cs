@@ -24,6 +24,8 @@ internal sealed class ChangeTurn<T>(StoreEngine engine, string? work)
     private long? _failed;
     private bool _isOwn;
 
+    public bool IsAtRest => _left is null;
+
     /// <summary>Returns whether this node should work now. Call it while there is work left.</summary>
     /// <param name="state">The current progress.</param>
     /// <param name="pause">An extra delay that applies to every node.</param>

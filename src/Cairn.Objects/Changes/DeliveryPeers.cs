@@ -73,7 +73,7 @@ public sealed class DeliveryPeers
                 await Task.Yield();
                 TRequest request = JsonSerializer.Deserialize(bytes.Span, topic.Request())!;
                 TResponse response = await _engine.Background.RunAsync(token => run(request, token), abandoned);
-                Interlocked.Increment(ref _served);
+                Interlocked.Add(ref _served, topic.IsTask ? 1 : 0);
                 return JsonSerializer.SerializeToUtf8Bytes(response, topic.Response());
             }
             catch (Exception failure) when (failure is IOException or InvalidDataException or JsonException or OperationCanceledException)
@@ -82,6 +82,22 @@ public sealed class DeliveryPeers
                 return [];
             }
         }
+    }
+
+    /// <summary>Asks all other connected nodes, and returns the responses that arrive within a limit.</summary>
+    public async Task<TResponse[]> AskOthersAsync<TRequest, TResponse>(
+        DeliveryTopic<TRequest, TResponse> topic, TRequest request, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        byte[] bytes = JsonSerializer.SerializeToUtf8Bytes(request, topic.Request());
+        NodeAnswers<byte[]>[] answers = await Task.WhenAll(
+            (_questions?.GetConnected() ?? []).Select(node => _questions!.AskAsync(topic.Name, bytes, limit, node, cancellationToken)));
+        List<TResponse> responses = [];
+        foreach ((_, byte[] response) in answers.SelectMany(answer => answer.Given))
+        {
+            responses.AddRange(response.Length == 0 ? [] : [JsonSerializer.Deserialize(response, topic.Response())!]);
+        }
+
+        return [.. responses];
     }
 
     /// <summary>Returns the other nodes that can take a task now.</summary>

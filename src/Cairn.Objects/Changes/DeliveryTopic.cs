@@ -8,4 +8,8 @@ namespace Cairn.Objects.Changes;
 /// <param name="Response">Returns the JSON type of a response.</param>
 /// <param name="HasFailed">Returns whether a response reports a failure.</param>
 public sealed record DeliveryTopic<TRequest, TResponse>(
-    string Name, Func<JsonTypeInfo<TRequest>> Request, Func<JsonTypeInfo<TResponse>> Response, Func<TResponse, bool> HasFailed);
+    string Name, Func<JsonTypeInfo<TRequest>> Request, Func<JsonTypeInfo<TResponse>> Response, Func<TResponse, bool> HasFailed)
+{
+    /// <summary>False for a question that every node answers for itself, which does not count as shared work.</summary>
+    public bool IsTask { get; init; } = true;
+}

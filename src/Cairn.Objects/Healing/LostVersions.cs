@@ -9,6 +9,7 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Records;
+using Cairn.Objects.Sites;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
@@ -47,6 +48,8 @@ public sealed class LostVersions
     public static Remedy Listing { get; } = new("admin lost list", []);
 
     internal ObjectKeys? Keys { private get; init; }
+
+    internal SiteRecords? Site { private get; init; }
 
     /// <summary>Returns the names of the first entries without examining them, which is fast.</summary>
     public async Task<IReadOnlyList<string>> ReadNamesAsync(int limit, CancellationToken cancellationToken)
@@ -253,6 +256,11 @@ public sealed class LostVersions
                 + ". Wait for them, or add --force if they are gone for good. Only 'cairn salvage' reads a drained drive.";
         }
 
+        if (!isForced && version.OtherSite is { } copy)
+        {
+            return $"{copy} Wait for it, or add --force if that copy is lost too.";
+        }
+
         if (!isForced && found.Kind == LossKind.Corrupt)
         {
             return "A download may still return the right bytes. Compare it with its source, and upload it again. "
@@ -292,6 +300,11 @@ public sealed class LostVersions
             AbsentDrives = [.. awaited.Concat(drained).Distinct().Select(drive => drive.Id.ToString())],
             NeedsForce = awaited.Count > 0,
         };
+        if (version.Key is { } name && Site?.View is { } view)
+        {
+            version = version with { OtherSite = await view.FindCopyAsync(new SlotName(version.Bucket, name, slot), cancellationToken) };
+        }
+
         bool reverts = version.LastReadable is not null;
         if (earlier.Kind == LossKind.Unreachable || drained.Length > 0 || FindRefusal(version, found, reverts, isForced: false) is not null)
         {

@@ -23,8 +23,8 @@ internal static class LifecycleJudge
         {
             RegisterValue version = passed.Versions[index];
             VersionHead head = VersionRecordCodec.DecodeHead(version.Body.Span);
-            DateTimeOffset? replaced = index > 0 ? RecordDates.GetAgeStart(passed.Versions[index - 1], now) : passed.Successor?.Time;
-            LifecycleSubject subject = new(passed.Key, RecordDates.GetAgeStart(version, now))
+            DateTimeOffset? replaced = index > 0 ? RecordDates.GetAgeStart(passed.Versions[index - 1], now) : passed.Replaced;
+            LifecycleSubject subject = new(passed.Key, GetAgeStart(version, now))
             {
                 IsDeleteMarker = head.IsDeleteMarker,
                 Size = head.Size,
@@ -49,5 +49,15 @@ internal static class LifecycleJudge
                 yield return new LifecycleVerdict(version, subject, Rule: "") { NewClass = newClass };
             }
         }
+    }
+
+    // Removing a null version also removes the writes that have lost a conflict against it, so the youngest of them counts.
+    private static DateTimeOffset GetAgeStart(RegisterValue version, DateTimeOffset now)
+    {
+        DateTimeOffset start = RecordDates.GetAgeStart(version, now);
+        return version.Slot.IsNull && VersionRecordCodec.DecodeFields(version.Body.Span).Lineage.Hidden is [.., var youngest]
+            && youngest.Birth.Time > start && youngest.Birth.Time <= now
+                ? youngest.Birth.Time
+                : start;
     }
 }

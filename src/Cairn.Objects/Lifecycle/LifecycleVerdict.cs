@@ -12,6 +12,9 @@ internal readonly record struct LifecycleVerdict(RegisterValue Version, Lifecycl
     /// <summary>If it is set, the version stays and gets this label.</summary>
     public string? NewClass { get; init; }
 
+    /// <summary>The midnight of the pass that applies it.</summary>
+    public DateTimeOffset Midnight { get; init; }
+
     /// <summary>It stops to be current, and stays where the bucket has versions.</summary>
     public bool IsExpiry => NewClass is null && Subject is { NoncurrentSince: null, IsDeleteMarker: false };
 

@@ -52,11 +52,30 @@ internal sealed class LifecycleVisitor(
 
         int changed = 0;
         expiry.Waiting.Enter(midnight);
-        foreach (LifecycleVerdict verdict in LifecycleJudge.Judge(present.Rules, passed, midnight, day))
+        expiry.Sites.Waiting.Enter(midnight);
+        LifecycleVerdict[] verdicts = [.. LifecycleJudge.Judge(present.Rules, passed, midnight, day)];
+        DateTimeOffset known =
+            verdicts.Length == 0 ? midnight : await expiry.Sites.FindMidnightAsync(passed.Bucket.Name, midnight, cancellationToken);
+
+        // The rules may have changed during the wait. A site that is behind judges as the pass of an earlier night would have.
+        found = verdicts.Length == 0 ? found : await rules.FindAsync(passed.Bucket, known, cancellationToken);
+        if (found.Error != ObjectError.None)
+        {
+            return found.Error;
+        }
+
+        if (known < midnight || found.Value != present)
+        {
+            long due = SumBytes(verdicts);
+            verdicts = found.Value is { } earlier ? [.. LifecycleJudge.Judge(earlier.Rules, passed, known, day)] : [];
+            expiry.Sites.Waiting.Add(passed.Bucket.Name, known < midnight ? due - SumBytes(verdicts) : 0);
+        }
+
+        foreach (LifecycleVerdict verdict in verdicts)
         {
             DateTimeOffset now = time.GetExpiryTime();
             ObjectResult<bool> ended = await expiry.EndAsync(
-                passed.Bucket, passed.Key, verdict, now < midnight ? now : midnight, cancellationToken);
+                passed.Bucket, passed.Key, verdict with { Midnight = midnight }, now < known ? now : known, cancellationToken);
             if (ended.Error != ObjectError.None)
             {
                 return new ObjectResult<int>(ended.Error, changed);
@@ -88,6 +107,9 @@ internal sealed class LifecycleVisitor(
             _ => aborted,
         };
     }
+
+    private static long SumBytes(LifecycleVerdict[] verdicts) =>
+        verdicts.Where(verdict => verdict.NewClass is null).Sum(verdict => verdict.Subject.Size);
 
     private bool HasCome(DateTimeOffset midnight) => time.GetExpiryTime() + (day.Length / Tolerance) >= midnight;
 }

@@ -18,7 +18,7 @@ internal sealed class LifecycleWork
     private readonly BucketCatalog _catalog;
     private readonly BucketSettingsCatalog _settings;
     private readonly VersionPass _pass;
-    private readonly WaitingBytes _waiting;
+    private readonly VersionExpiry _expiry;
 
     public LifecycleWork(
         StoreEngine engine,
@@ -33,7 +33,7 @@ internal sealed class LifecycleWork
         _parts = parts;
         _catalog = catalog;
         _settings = settings;
-        _waiting = expiry.Waiting;
+        _expiry = expiry;
         RulesCatalog rules = new(parts, settings, engine.Environment.Time);
         ClockGuard clock = new(engine.Environment.Time);
         _pass = addPass(new LifecycleVisitor(parts.Day, rules, expiry, uploads, clock, engine.Environment.Time));
@@ -44,7 +44,8 @@ internal sealed class LifecycleWork
     }
 
     /// <summary>Returns the bytes that the last pass has kept for replication. No pass runs once all rules are gone.</summary>
-    public Dictionary<string, long> GetWaitingBytes() => _waiting.Read(_engine.Environment.Time.GetUtcNow() - (2 * _parts.Day.Length));
+    public Dictionary<string, long> GetWaitingBytes(bool forSites) =>
+        (forSites ? _expiry.Sites.Waiting : _expiry.Waiting).Read(_engine.Environment.Time.GetUtcNow() - (2 * _parts.Day.Length));
 
     /// <returns>The number of versions and uploads that were examined.</returns>
     public async ValueTask<long> ApplyAsync(DateTimeOffset midnight, CancellationToken cancellationToken) =>

@@ -25,6 +25,8 @@ internal sealed class VersionExpiry(ObjectWrites writes, BucketWrites buckets)
     /// <inheritdoc cref="LifecycleParts.IsOwedAsync"/>
     public Func<BucketDescription, ObjectDescription, CancellationToken, ValueTask<ObjectResult<bool>>>? IsOwedAsync { get; init; }
 
+    public required SiteGuard Sites { get; init; }
+
     public WaitingBytes Waiting { get; } = new();
 
     /// <param name="bucket">The life of the bucket in which the version was judged.</param>
@@ -42,36 +44,45 @@ internal sealed class VersionExpiry(ObjectWrites writes, BucketWrites buckets)
             return present.Error is ObjectError.None or ObjectError.NoSuchBucket ? false : present.Error;
         }
 
-        ObjectResult<bool> isHeld = await IsHeldAsync(present.Value, key, verdict, cancellationToken);
+        ObjectResult<bool> isHeld = await IsHeldAsync(present.Value, key, verdict, at, cancellationToken);
         if (!isHeld.IsOk || isHeld.Value)
         {
             return isHeld with { Value = false };
         }
 
+        RegisterDraft? marker = verdict.IsExpiry && present.Value.ShowsVersions()
+            ? await Sites.DeriveMarkerAsync(present.Value, key, verdict.Version, verdict.Midnight, cancellationToken)
+            : null;
         bool isDone = false;
         ObjectResult<RegisterValue?> written = await writes.MutateAsync(
             bucket,
             key,
-            verdict.Version.Slot,
+            marker?.Slot ?? verdict.Version.Slot,
             condition: null,
             state =>
             {
-                isDone = IsAsJudged(state, verdict) && verdict.IsAllowed(state.Slot!, at);
+                RegisterValue? judged = marker is null ? state.Slot : state.Current;
+                isDone = IsAsJudged(judged, state.Current, verdict) && verdict.IsAllowed(judged!, at);
                 if (!isDone)
                 {
                     return MutationDecision.Nothing;
                 }
 
                 return MutationDecision.Accept(
-                    verdict.NewClass is { } label ? Relabel(state.Slot!, label) : DraftOf(present.Value, verdict));
+                    verdict.NewClass is { } label ? Relabel(state.Slot!, label) : marker ?? DraftOf(present.Value, verdict));
             },
             cancellationToken);
         return written.Error is ObjectError.None or ObjectError.NoSuchBucket ? isDone && written.Error == ObjectError.None : written.Error;
     }
 
     private async ValueTask<ObjectResult<bool>> IsHeldAsync(
-        BucketDescription bucket, string key, LifecycleVerdict verdict, CancellationToken cancellationToken)
+        BucketDescription bucket, string key, LifecycleVerdict verdict, DateTimeOffset at, CancellationToken cancellationToken)
     {
+        if (verdict.NewClass is null && await Sites.HoldsAsync(bucket.Name, key, verdict, at, cancellationToken))
+        {
+            return true;
+        }
+
         if (verdict.Subject.NoncurrentSince is not null && Losses is not null)
         {
             List<MissedWrite> lost =
@@ -101,10 +112,10 @@ internal sealed class VersionExpiry(ObjectWrites writes, BucketWrites buckets)
         return isOwed;
     }
 
-    private static bool IsAsJudged(ResolvedRegister state, LifecycleVerdict verdict) =>
-        state.Slot is { } present
+    private static bool IsAsJudged(RegisterValue? present, RegisterValue? current, LifecycleVerdict verdict) =>
+        present is not null
         && VersionRecordCodec.GetWritten(present) == VersionRecordCodec.GetWritten(verdict.Version)
-        && state.Current?.Slot == verdict.Version.Slot == (verdict.Subject.NoncurrentSince is null);
+        && current?.Slot == verdict.Version.Slot == (verdict.Subject.NoncurrentSince is null);
 
     private static RegisterDraft Relabel(RegisterValue version, string label)
     {

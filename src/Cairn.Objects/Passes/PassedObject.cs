@@ -1,6 +1,5 @@
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Engine.Commit;
-using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Passes;
 
@@ -13,8 +12,8 @@ internal sealed record PassedObject(BucketDescription Bucket, string Key, IReadO
     /// <summary>How many newer versions the object has that came in earlier runs. 0: the first of Versions is the current one.</summary>
     public long Newer { get; init; }
 
-    /// <summary>The birth of the version that came just before; null for the current version.</summary>
-    public Ballot? Successor { get; init; }
+    /// <summary>When the version that came just before took its place; null for the current version.</summary>
+    public DateTimeOffset? Replaced { get; init; }
 
     /// <summary>The time at which the pass visits the object.</summary>
     public DateTimeOffset Visited { get; init; }

@@ -276,7 +276,7 @@ internal sealed class ShareWalk
         return counts;
     }
 
-    private ValueTask<ObjectResult<int>> VisitAsync(
+    private async ValueTask<ObjectResult<int>> VisitAsync(
         BucketDescription bucket, PassPosition position, RegisterRow row, CancellationToken stopping)
     {
         if (position.IsAtUploads)
@@ -285,17 +285,29 @@ internal sealed class ShareWalk
             RegisterValue value = row.Values[0];
             return !VersionId.TryParse(id, out VersionId start)
                 ? throw new RecordFormatException("The record name of a multipart upload has no upload ID.")
-                : _visitor.VisitAsync(
+                : await _visitor.VisitAsync(
                     _run, bucket, new HeldUpload(bucket.Id, key, id, start.Birth, value, UploadRecordCodec.Decode(value)), stopping);
         }
 
         bool isContinued = position.OlderThan is not null && row.Name.Span.SequenceEqual(position.From);
-        return _visitor.VisitAsync(
+        DateTimeOffset? replaced = null;
+        if (isContinued && VersionId.TryParse(position.OlderThan, out VersionId bound))
+        {
+            // The birth of a derived delete marker is not its date. If that marker is gone, its date is unknown.
+            ObjectResult<ResolvedRegister> read = await _engine.Quorum.ReadAsync(
+                RegisterKey.Of(RegisterSpace.Objects, bucket.Id, row.Name.Span), bound, withInline: false, stopping);
+            DateTimeOffset now = _engine.Environment.Time.GetUtcNow();
+            replaced = read.Value?.Slot is { } successor ? RecordDates.GetAgeStart(successor, now)
+                : bound.Birth.Clock - row.Values[0].Birth.Clock > 1 ? bound.Birth.Time
+                : now;
+        }
+
+        return await _visitor.VisitAsync(
             _run,
             new PassedObject(bucket, Encoding.UTF8.GetString(row.Name.Span), row.Values)
             {
                 Newer = isContinued ? position.Newer : 0,
-                Successor = isContinued && VersionId.TryParse(position.OlderThan, out VersionId bound) ? bound.Birth : null,
+                Replaced = replaced,
                 IsCut = row.IsCut,
                 Visited = _engine.Environment.Time.GetUtcNow(),
             },

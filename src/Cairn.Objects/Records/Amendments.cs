@@ -39,6 +39,9 @@ internal readonly record struct Amendments(Ballot Tags, Ballot Acl, Ballot Reten
             Max(Tags, times.Tags), Max(Acl, times.Acl), takesRetention ? times.Retention : Retention, Max(LegalHold, times.LegalHold)));
     }
 
+    /// <summary>Returns the ranks of the locks in a record that has these times.</summary>
+    public LockRanks RankLocks(RecordFields fields) => new(Rank(fields.Retention, Retention).Effective, Retention, LegalHold);
+
     public static Amendments Read(ref ByteReader reader) =>
         reader.Byte() == 0 ? default : new(reader.Ballot(), reader.Ballot(), reader.Ballot(), reader.Ballot());
 

@@ -21,7 +21,7 @@ internal static class RecordDates
 
     /// <summary>Returns the time at which a version or an upload was created.</summary>
     public static DateTimeOffset GetCreated(RegisterValue value) =>
-        GetCreated(value.Birth, Find(value.Body.Span, RecordFields.CreatedNumber));
+        FindExpired(value) ?? GetCreated(value.Birth, Find(value.Body.Span, RecordFields.CreatedNumber));
 
     /// <summary>Returns the recorded date if the birth is too far ahead of it, and otherwise the time of the birth.</summary>
     public static DateTimeOffset GetCreated(Ballot birth, DateTimeOffset? recorded) =>
@@ -33,7 +33,7 @@ internal static class RecordDates
     /// in the future is certainly wrong.
     /// </remarks>
     public static DateTimeOffset GetAgeStart(RegisterValue value, DateTimeOffset now) =>
-        value.Birth.Time.IsAheadOf(now) ? GetCreated(value) : value.Birth.Time;
+        FindExpired(value) ?? (value.Birth.Time.IsAheadOf(now) ? GetCreated(value) : value.Birth.Time);
 
     /// <summary>Returns the time at which a version got its present properties.</summary>
     public static DateTimeOffset GetChanged(RegisterValue version) =>
@@ -78,6 +78,9 @@ internal static class RecordDates
         date is { } created && Find(draft.Body.Span, RecordFields.CreatedNumber) is null
             ? With(draft, RecordFields.CreatedNumber, created)
             : draft;
+
+    // A marker that lifecycle has derived from a version has that version's birth, and records its midnight.
+    private static DateTimeOffset? FindExpired(RegisterValue value) => Find(value.Body.Span, RecordFields.ExpiredNumber);
 
     private static byte[] EncodeClientChange(DateTimeOffset date, VersionRecord record)
     {

@@ -18,7 +18,7 @@ namespace Cairn.Objects.Records;
 internal sealed class RecordFields
 {
     /// <summary>The fields that hold dates. See RecordDates.</summary>
-    public const int CreatedNumber = 14, ChangedNumber = 16, ClientChangedNumber = 44;
+    public const int CreatedNumber = 14, ChangedNumber = 16, ClientChangedNumber = 44, ExpiredNumber = 48;
 
     private const int OriginNumber = 2;
     private const int BirthNumber = 4;
@@ -35,6 +35,7 @@ internal sealed class RecordFields
     private const int KeyLabelNumber = 38;
     private const int LoggedBucketNumber = 40;
     private const int CopiedMarkNumber = 42;
+    private const int SeenLocksNumber = 46;
 
     private readonly byte[] _encoded;
 
@@ -80,6 +81,12 @@ internal sealed class RecordFields
 
     /// <summary>As ObjectDescription.HasCopiedMark.</summary>
     public bool HasCopiedMark => TryFind(CopiedMarkNumber, out _);
+
+    /// <summary>Of a removal record: as SlotState.SeenLocks.</summary>
+    public LockRanks? SeenLocks =>
+        TryFind(SeenLocksNumber, out ReadOnlySpan<byte> ranks) && RecordFormat.Reader(ranks) is var reader
+            ? LockRanks.Read(ref reader)
+            : null;
 
     /// <summary>As UploadDescription.Initiator.</summary>
     public string? Initiator => FindText(_encoded, InitiatorNumber);
@@ -165,6 +172,8 @@ internal sealed class RecordFields
 
     /// <summary>Removes the ballot and the dates of the last write, as every change except re-encoding must.</summary>
     public RecordFields WithoutLastWrite() => With(ChangedNumber, null).With(ClientChangedNumber, null).WithWritten(null);
+
+    public RecordFields WithSeenLocks(LockRanks? ranks) => With(SeenLocksNumber, ranks?.Encode());
 
     public RecordFields WithCopiedMark() => With(CopiedMarkNumber, []);
 

@@ -75,7 +75,10 @@ internal sealed class BucketItems(
                 .Append(("", ""));
             foreach ((string part, string? content) in parts.Where(part => part.Content is not null && site.Shares(bucket.Name)))
             {
-                items[$"{Prefix}{bucket.Name}@{bucket.Owner}{part}"] = SharedItem.Of(content!);
+                items[$"{Prefix}{bucket.Name}@{bucket.Owner}{part}"] = SharedItem.Of(content!) with
+                {
+                    Instance = part.Length == 0 ? bucket.Id.Value : null,
+                };
             }
         }
 

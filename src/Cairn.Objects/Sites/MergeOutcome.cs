@@ -20,4 +20,13 @@ public enum MergeOutcome
 
     /// <summary>Nothing happened: the state is dated ahead of this site's clock.</summary>
     DateAhead,
+
+    /// <summary>Nothing happened: the merge needs bytes, and was not allowed to fetch them.</summary>
+    BodyMissing,
+
+    /// <summary>Nothing happened: the bucket of that name is not known to be the sender's.</summary>
+    Namesake,
+
+    /// <summary>Nothing happened: this site has other contents under the same version and date.</summary>
+    Contradiction,
 }

@@ -1,5 +1,6 @@
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Sites.Intents;
+using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Sites;
 
@@ -16,6 +17,15 @@ public sealed record MergeRequest(SlotState State, Func<IReadOnlyList<SharedWrit
 
     /// <summary>SiteIdentity.Drops of this site, from before the other site read the state.</summary>
     public long Drops { get; init; }
+
+    /// <summary>The merge ends with BodyMissing instead of fetching or copying bytes.</summary>
+    public bool IsQuick { get; init; }
+
+    /// <summary>The state has a row in the transfer queue, or will get one, so a slow transfer may save its progress.</summary>
+    public bool IsResumable { get; init; }
+
+    /// <summary>The only bucket that may take the writes of the state, or null if any bucket of that name may.</summary>
+    public BucketId? Into { get; init; }
 
     /// <summary>Also shuts out merges that are under way on other nodes, even if there seems to be nothing to do.</summary>
     public bool IsFenced { get; init; }

@@ -26,6 +26,8 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records, Slot
     /// <summary>Null: writes wait for no other site.</summary>
     public IWriteGuard? Guard { get; set; }
 
+    public SiteRecords Records => records;
+
     /// <summary>As RegisterQuorum.WriteAsync; the value of a removal means nothing. Also SiteQuorumLost.</summary>
     public ValueTask<ObjectResult<RegisterValue>> WriteAsync(
         BucketDescription bucket, string key, RegisterKey register, RegisterDraft draft, CancellationToken cancellationToken) =>
@@ -121,12 +123,14 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records, Slot
     public static RegisterValue? FindPresent(ResolvedRegister state, RegisterDraft draft) =>
         draft.Slot is not { } slot ? null : state.Slot?.Slot == slot ? state.Slot : state.Current?.Slot == slot ? state.Current : null;
 
-    public static SlotState RemovalOf(ulong own, SlotName name, RegisterValue present) => present.Slot.IsNull
-        ? new SlotState(name with { Slot = present.Slot })
-        {
-            Vector = VectorOf(own, present, VersionRecordCodec.DecodeFields(present.Body.Span).Lineage),
-        }
-        : new SlotState(name with { Slot = present.Slot }) { IsPurged = true };
+    public static SlotState RemovalOf(ulong own, SlotName name, RegisterValue present)
+    {
+        RecordFields fields = VersionRecordCodec.DecodeFields(present.Body.Span);
+        SlotState removal = new(name with { Slot = present.Slot });
+        return present.Slot.IsNull
+            ? removal with { Vector = VectorOf(own, present, fields.Lineage) }
+            : removal with { IsPurged = true, SeenLocks = fields.Lineage.Amended.RankLocks(fields) };
+    }
 
     private ValueTask<ObjectResult<IWriteVoters?>> AdmitAsync(SlotName name, CancellationToken cancellationToken) =>
         Guard?.AdmitAsync(name, cancellationToken) ?? default;

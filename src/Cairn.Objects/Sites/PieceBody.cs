@@ -12,10 +12,11 @@ namespace Cairn.Objects.Sites;
 /// <param name="write">What they belong to.</param>
 /// <param name="piece">Index of the piece.</param>
 /// <param name="read">Gets a run; null: the write is gone.</param>
-internal sealed class PieceBody(SharedWrite write, int piece, Func<PieceRange, Task<ReadOnlyMemory<byte>?>> read)
+/// <param name="readsAhead">False if the runs must be requested one after the other.</param>
+internal sealed class PieceBody(SharedWrite write, int piece, Func<PieceRange, Task<ReadOnlyMemory<byte>?>> read, bool readsAhead)
     : IObjectBody, IAsyncDisposable
 {
-    /// <summary>Runs that are asked for at once: about 20 MB/s for one object over a line with 100 ms there and back.</summary>
+    /// <summary>The runs that are requested at once.</summary>
     private const int MostAhead = 4;
 
     private readonly long _size = write.Record.Pieces[piece].Size;
@@ -38,7 +39,7 @@ internal sealed class PieceBody(SharedWrite write, int piece, Func<PieceRange, T
 
     public async ValueTask<int> ReadAsync(Memory<byte> destination, CancellationToken cancellationToken)
     {
-        while (_asked < _size && _ahead.Count < MostAhead)
+        while (_asked < _size && _ahead.Count < (readsAhead ? MostAhead : _rest.IsEmpty ? 1 : 0))
         {
             int count = (int)Math.Min(_size - _asked, PieceRange.MostBytes);
             _ahead.Enqueue((count, read(new PieceRange(write.Id.Birth, piece, _asked, count))));

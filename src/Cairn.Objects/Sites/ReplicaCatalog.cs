@@ -1,6 +1,9 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using System.Text;
 using Cairn.Cluster.Transport;
 using Cairn.Drives.Registers;
+using Cairn.Objects.Backups;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Changes;
 using Cairn.Objects.Engine;
@@ -47,6 +50,7 @@ public sealed class ReplicaCatalog
     private readonly SlotReader _reader;
     private readonly SlotWalk _walk;
     private readonly ExtraParity _parity;
+    private readonly SlotRepair _repair;
 
     // Two sites may offer one large object at once; the second merge finds it here.
     private readonly KeyedLock _merging = new();
@@ -70,6 +74,8 @@ public sealed class ReplicaCatalog
         _walk = new SlotWalk(engine, buckets, _records, _reader);
         _parity = new ExtraParity(engine, requirement);
         Intents = new IntentCatalog(engine, _records, _reader, _walk, _parity);
+        Queue = new QueuedVersions(engine, _records, _walk);
+        _repair = new SlotRepair(engine, _reader, _parity);
         ClientWrites = new ObjectWrites(engine, _records, _reader, Intents);
         OwnWrites = new ObjectWrites(engine, _records, _reader, Intents);
         buckets.Changed = _ => Interlocked.Increment(ref _itemChanges);
@@ -80,6 +86,15 @@ public sealed class ReplicaCatalog
     public required ISharedItems Buckets { get; init; }
 
     public IntentCatalog Intents { get; }
+
+    public QueuedVersions Queue { get; }
+
+    /// <summary>Set once, before lifecycle starts.</summary>
+    public ISiteView? View
+    {
+        get => _records.View;
+        set => _records.View = value;
+    }
 
     public StampAdmission Stamps => _records.Stamps;
 
@@ -118,7 +133,8 @@ public sealed class ReplicaCatalog
 
         ObjectResult<BucketDescription> hidden = await _buckets.PutAsync(new NewBucket(BucketCatalog.SitesBucket), cancellationToken);
         _ = hidden.Error == ObjectError.BucketAlreadyExists ? null : hidden.Demand();
-        SiteIdentity first = new(_engine.Environment.Entropy.NextUInt64() | 1, []) { HasOnlyOwnWrites = true };
+        bool isSeeded = (await LostPeriod.ReadRestoresAsync(_records.Documents, cancellationToken)).Length > 0;
+        SiteIdentity first = new(_engine.Environment.Entropy.NextUInt64() | 1, []) { HasOnlyOwnWrites = !isSeeded, IsSeeded = isSeeded };
         return await _records.ChangeAsync(
             known => (known ?? first) with { LocalBuckets = [.. localBuckets.Union(known?.LocalBuckets ?? [])] },
             cancellationToken);
@@ -162,23 +178,61 @@ public sealed class ReplicaCatalog
         if (change.Bucket == await _records.FindBucketAsync(cancellationToken))
         {
             bool isRemoval = change.Key.StartsWith(SiteRecords.RemovalPrefix, StringComparison.Ordinal);
-            return change.Key.StartsWith(SiteRecords.IntentPrefix, StringComparison.Ordinal)
-                ? null
-                : SiteRecords.Parse(change.Key, isRemoval ? change.Version : VersionId.Null);
+            return isRemoval || change.Key.StartsWith(SiteRecords.ConflictPrefix, StringComparison.Ordinal)
+                ? SiteRecords.Parse(change.Key, isRemoval ? change.Version : VersionId.Null)
+                : null;
         }
 
-        if (!_names.TryGetValue(change.Bucket, out string? bucket))
-        {
-            (await _buckets.ListAllAsync(cancellationToken)).Demand().ForEach(found => _names[found.Id] = found.Name);
-            bucket = _names.GetOrAdd(change.Bucket, (string?)null);
-        }
-
-        return bucket is not null && site.Shares(bucket) ? new SlotName(bucket, change.Key, change.Version) : null;
+        return await FindNameAsync(change.Bucket, cancellationToken) is { } bucket && site.Shares(bucket)
+            ? new SlotName(bucket, change.Key, change.Version)
+            : null;
     }
+
+    /// <summary>Whether a change of the log may be one that other sites must learn of.</summary>
+    public async ValueTask<Predicate<ObjectChange>> FindRelevanceAsync(CancellationToken cancellationToken)
+    {
+        BucketId hidden = await _records.FindBucketAsync(cancellationToken);
+        return change => !change.IsRemoval && (change.Bucket != hidden
+            || change.Key[..SiteRecords.QueuePrefix.Length] is not (SiteRecords.QueuePrefix or SiteRecords.ChunkPrefix));
+    }
+
+    /// <summary>Lists the versions of shared buckets that this site has recorded as unreadable.</summary>
+    public async IAsyncEnumerable<SlotName> ListLostAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        SiteIdentity site = await _records.DemandAsync(cancellationToken);
+        await foreach (MissedWrite line in LossJournal.ReadAsync(LossJournal.Unreadable, _engine.Drives, null, cancellationToken))
+        {
+            if (line.Key.Space == RegisterSpace.Objects && await FindNameAsync(line.Key.Bucket, cancellationToken) is { } bucket
+                && site.Shares(bucket))
+            {
+                yield return new SlotName(bucket, Encoding.UTF8.GetString(line.Key.Name.Span), line.Slot);
+            }
+        }
+    }
+
+    /// <summary>Whether another site has a record of the bytes that this site stores for a version.</summary>
+    public async ValueTask<bool> HasCopyAsync(SlotName name, ISlotSource source, CancellationToken cancellationToken) =>
+        await _repair.FindAsync(await _reader.FindBucketAsync(name.Bucket, cancellationToken), name, source, cancellationToken) is not null;
+
+    /// <inheritdoc cref="SlotRepair.TryAsync"/>
+    public ValueTask<bool> TryRepairAsync(SlotName name, ISlotSource source, CancellationToken cancellationToken) =>
+        _repair.TryAsync(name, source, cancellationToken);
+
+    /// <summary>Whether the drives take any more data.</summary>
+    public ValueTask<bool> HasSpaceAsync(CancellationToken cancellationToken) =>
+        _reader.Space.HasAsync(RegisterNames.OfBucket(BucketCatalog.SitesBucket), 0, cancellationToken);
+
+    /// <inheritdoc cref="ServedWrites.ReleaseAsync"/>
+    public ValueTask ReleaseServedAsync(bool all) => _reader.Served.ReleaseAsync(all);
 
     /// <summary>The version that a read of the key finds; null: none.</summary>
     public async ValueTask<VersionId?> FindCurrentAsync(SlotName name, CancellationToken cancellationToken) =>
         (await _reader.ReadCurrentAsync(name, cancellationToken))?.Slot;
+
+    /// <summary>Whether this site shows a version.</summary>
+    public async ValueTask<bool> HasAsync(SlotName name, CancellationToken cancellationToken) =>
+        await _reader.ReadValueAsync(await _reader.FindBucketAsync(name.Bucket, cancellationToken), name, false, cancellationToken)
+            is not null;
 
     /// <summary>Makes every write of a key that is under way on any node either end, or be decided again after a deadline.</summary>
     /// <exception cref="IOException">Also: that time has not come here.</exception>
@@ -252,8 +306,8 @@ public sealed class ReplicaCatalog
         }
 
         RegisterKey key = RegisterNames.OfObject(default, $"{name.Bucket}/{name.Key}/{name.Slot}/{request.State.LatestStamp}");
-        using KeyedLock.Holder holder = await _merging.AcquireAsync(key, cancellationToken);
-        await using SlotMerge merge = new(_engine, _records, _reader, request) { Buckets = _bucketWrites, Keys = _keys, Parity = _parity };
+        using KeyedLock.Holder? holder = request.IsQuick ? null : await _merging.AcquireAsync(key, cancellationToken);
+        await using SlotMerge merge = CreateMerge(request);
         return await merge.RunAsync(cancellationToken);
     }
 
@@ -262,7 +316,7 @@ public sealed class ReplicaCatalog
     {
         ArgumentNullException.ThrowIfNull(kept);
         MergeRequest request = new(kept.Intent.State, writes => writes[0]) { Intent = kept };
-        await using SlotMerge merge = new(_engine, _records, _reader, request) { Buckets = _bucketWrites, Keys = _keys, Parity = _parity };
+        await using SlotMerge merge = CreateMerge(request);
         await merge.LogAsync(ConflictReason.Unfinished, cancellationToken);
         await Intents.DropAsync(kept.Intent, cancellationToken);
     }
@@ -331,5 +385,18 @@ public sealed class ReplicaCatalog
             },
             cancellationToken)).Demand();
         return isGone;
+    }
+
+    private SlotMerge CreateMerge(MergeRequest request) =>
+        new(_engine, _records, _reader, request) { Buckets = _bucketWrites, Keys = _keys, Parity = _parity, Walk = _walk };
+
+    private async ValueTask<string?> FindNameAsync(BucketId id, CancellationToken cancellationToken)
+    {
+        if (!_names.ContainsKey(id))
+        {
+            (await _buckets.ListAllAsync(cancellationToken)).Demand().ForEach(found => _names[found.Id] = found.Name);
+        }
+
+        return _names.GetOrAdd(id, (string?)null);
     }
 }

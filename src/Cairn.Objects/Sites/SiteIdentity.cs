@@ -16,6 +16,9 @@ public sealed record SiteIdentity(ulong Id, IReadOnlyList<string> LocalBuckets)
     /// <summary>No null version knows of a write of another site yet. So a new one need not read what it replaces.</summary>
     public bool HasOnlyOwnWrites { get; init; }
 
+    /// <summary>The store was restored from a backup before it became a site, so it may hold what other sites have deleted.</summary>
+    public bool IsSeeded { get; init; }
+
     public bool Shares(string bucket) => bucket != BucketCatalog.SitesBucket && !LocalBuckets.Contains(bucket);
 
     internal static SiteIdentity Decode(ReadOnlyMemory<byte> content) =>

@@ -21,6 +21,11 @@ internal sealed class SiteRecords(StoreEngine engine, DocumentCatalog documents,
     public const string RemovalPrefix = "r/";
     public const string ConflictPrefix = "c/";
     public const string IntentPrefix = "i/";
+    public const string QueuePrefix = "q/";
+    public const string ChunkPrefix = "t/";
+
+    /// <summary>Null while this node takes no part in a federation.</summary>
+    public ISiteView? View { get; set; }
 
     public DocumentCatalog Documents => documents;
 
@@ -61,17 +66,22 @@ internal sealed class SiteRecords(StoreEngine engine, DocumentCatalog documents,
         RegisterNames.OfObject(await FindBucketAsync(cancellationToken), $"{prefix}{name.Bucket}/{name.Key}");
 
     /// <summary>The version that a key of the hidden bucket is about.</summary>
-    public static SlotName Parse(string key, VersionId slot)
+    public static SlotName Parse(string key, VersionId slot, int prefixLength = 2)
     {
-        int end = key.IndexOf('/', RemovalPrefix.Length);
-        return new SlotName(key[RemovalPrefix.Length..end], key[(end + 1)..], slot);
+        int end = key.IndexOf('/', prefixLength);
+        return new SlotName(key[prefixLength..end], key[(end + 1)..], slot);
     }
 
     public static SlotName Parse(ReadOnlySpan<byte> key, VersionId slot) => Parse(Encoding.UTF8.GetString(key), slot);
 
     public static SlotState DescribeRemoval(SlotName name, RegisterValue? value) => value is null ? new SlotState(name)
         : name.Slot.IsNull ? new SlotState(name) { Vector = VersionRecordCodec.DecodeFields(value.Body.Span).Lineage.Vector }
-        : new SlotState(name) { IsPurged = true };
+        : new SlotState(name) { IsPurged = true, SeenLocks = VersionRecordCodec.DecodeFields(value.Body.Span).SeenLocks };
+
+    /// <summary>Whether the removal of any version of a key is remembered.</summary>
+    public async ValueTask<bool> HasRemovalAsync(SlotName name, CancellationToken cancellationToken) =>
+        (await engine.Quorum.ReadAsync(await RegisterOfAsync(RemovalPrefix, name, cancellationToken), null, false, cancellationToken))
+        .Demand().Current is not null;
 
     /// <summary>What was removed of a version: a state without writes.</summary>
     /// <exception cref="IOException">Too few drives answer.</exception>
@@ -99,7 +109,8 @@ internal sealed class SiteRecords(StoreEngine engine, DocumentCatalog documents,
             state =>
             {
                 SlotState known = DescribeRemoval(name, state.Slot);
-                RecordFields fields = RecordFields.None.WithLineage(new Lineage { Vector = known.Vector.With(removal.Vector) });
+                SlotState both = known.Merge(removal);
+                RecordFields fields = RecordFields.None.WithLineage(new Lineage { Vector = both.Vector }).WithSeenLocks(both.SeenLocks);
                 return known.Includes(removal) ? MutationDecision.Nothing : MutationDecision.Accept(new RegisterDraft
                 {
                     Slot = name.Slot,

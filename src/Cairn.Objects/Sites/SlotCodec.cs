@@ -11,6 +11,9 @@ public static class SlotCodec
 {
     private const byte Format = 1;
 
+    /// <summary>An older release must refuse such a state, because it would take its writes for delete markers.</summary>
+    private const byte LocksFormat = 2;
+
     /// <summary>Ballots of a later time have no date.</summary>
     internal static readonly Ballot Last = Ballot.At(DateTimeOffset.MaxValue);
 
@@ -18,7 +21,7 @@ public static class SlotCodec
     {
         ArgumentNullException.ThrowIfNull(state);
         ByteWriter writer = new(stackalloc byte[512], canGrow: true);
-        writer.Byte(Format);
+        writer.Byte(state.HasOnlyLocks ? LocksFormat : Format);
         writer.Text(state.Name.Bucket);
         writer.Text(state.Name.Key);
         writer.Ballot(state.Name.Slot.Birth);
@@ -36,6 +39,7 @@ public static class SlotCodec
             writer.Bytes(write.Body.GetValueOrDefault().Span);
         }
 
+        writer.Raw(state.SeenLocks?.Encode());
         return writer.Detach();
     }
 
@@ -45,13 +49,15 @@ public static class SlotCodec
         try
         {
             ByteReader reader = RecordFormat.Reader(bytes);
-            reader.Format("version state", Format);
-            SlotState state = new(new SlotName(reader.Text(), reader.Text(), new VersionId(reader.Ballot())))
+            bool hasOnlyLocks = reader.Format("version state", LocksFormat) == LocksFormat;
+            SlotState state = new(ReadName(ref reader))
             {
+                HasOnlyLocks = hasOnlyLocks,
                 Owner = reader.Text(),
                 IsPurged = reader.Byte() != 0,
                 Vector = SiteVector.Read(ref reader),
                 Writes = ReadWrites(ref reader),
+                SeenLocks = reader.IsAtEnd ? null : LockRanks.Read(ref reader),
             };
             return IsPossible(state) ? state : throw new InvalidDataException("Another site sent an invalid version state.");
         }
@@ -60,6 +66,20 @@ public static class SlotCodec
             throw new InvalidDataException($"Another site sent a version that cannot be read: {problem.Message}", problem);
         }
     }
+
+    /// <summary>Returns the name in a state that may not be decodable, or null if the name is damaged too.</summary>
+    public static SlotName? FindName(ReadOnlySpan<byte> bytes)
+    {
+        ByteReader reader = new(bytes, createException: null);
+        reader.Byte();
+        SlotName name = ReadName(ref reader);
+        return !reader.HasFailed && IsPossible(name) ? name : null;
+    }
+
+    /// <summary>Whether a version can have this name.</summary>
+    public static bool IsPossible(SlotName name) => IsPossible(new SlotState(name));
+
+    private static SlotName ReadName(ref ByteReader reader) => new(reader.Text(), reader.Text(), new VersionId(reader.Ballot()));
 
     private static SharedWrite[] ReadWrites(ref ByteReader reader)
     {
@@ -74,7 +94,10 @@ public static class SlotCodec
             writes[i] = new SharedWrite(id, record, amended) { Body = hasBody ? body : (ReadOnlyMemory<byte>?)null };
         }
 
-        return writes;
+        // Releases before 0.5.0 stored two sites' copies of one write as a conflict.
+        return writes.Length < 2
+            ? writes
+            : [.. writes.GroupBy(write => write.Id.Birth, (_, copies) => copies.Aggregate((one, copy) => one.Unite(copy)))];
     }
 
     private static bool IsPossible(SlotState state) =>
@@ -84,9 +107,9 @@ public static class SlotCodec
         && !state.Name.Key.Contains('\0', StringComparison.Ordinal)
         && state.LatestStamp < Last
         && state.Writes.All(IsPossible)
-        && state.Writes.DistinctBy(write => write.Id.Birth).Count() == state.Writes.Count
+        && (state.SeenLocks is null || state.IsPurged)
         && (state.Name.Slot.IsNull
-            ? !state.IsPurged && state.Writes.All(write => state.Vector.Knows(write.Id))
+            ? !state.IsPurged && state.Writes.All(write => state.HasOnlyLocks || state.Vector.Knows(write.Id))
             : state.Vector.IsEmpty && state.Writes.All(write => !state.IsPurged && write.Id.Birth == state.Name.Slot.Birth));
 
     private static bool IsPossible(SharedWrite write) =>

@@ -2,6 +2,7 @@ using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Records;
 using Cairn.Objects.Swaps;
 using Cairn.Objects.Versions;
@@ -30,6 +31,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
     private SlotState _incoming = request.State;
     private long _drops = request.Drops;
     private MergeOutcome _outcome;
+    private Ballot? _gone;
 
     // What a decision leaves to be done before the next attempt, and the staged bytes that it uses.
     private Func<CancellationToken, ValueTask>? _next;
@@ -43,6 +45,8 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
     public required ObjectKeys Keys { get; init; }
 
     public required ExtraParity Parity { get; init; }
+
+    public required SlotWalk Walk { get; init; }
 
     public async ValueTask<MergeOutcome> RunAsync(CancellationToken cancellationToken)
     {
@@ -159,6 +163,11 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
             return Later(ReadAgainAsync);
         }
 
+        if (held.State.Contradicts(_incoming))
+        {
+            return Stop(MergeOutcome.Contradiction);
+        }
+
         SlotState merged = held.State.Merge(_incoming);
         if (site.HasOnlyOwnWrites && merged.Vector.Latest.Any(write => write.Site != site.Id))
         {
@@ -167,8 +176,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
 
         if (merged.Writes.Count > 0 && Refuse(bucket) is { } refusal)
         {
-            _outcome = refusal;
-            return MutationDecision.Nothing;
+            return Stop(refusal);
         }
 
         SharedWrite[] doubted = request.IsDoubted is null ? [] : [.. merged.Writes.Where(write => request.IsDoubted(write))];
@@ -178,7 +186,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
         {
             if (!_logged.Contains((write.Id.Birth, write.Amended)))
             {
-                return Later(later => LogAsync(write, reason, later)); // (2)
+                return MustWaitFor(write) ? Stop(MergeOutcome.BodyMissing) : Later(later => LogAsync(write, reason, later)); // (2)
             }
         }
 
@@ -206,14 +214,18 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
     private MergeOutcome? Refuse(BucketDescription? bucket) =>
         bucket is null ? MergeOutcome.BucketMissing
         : _incoming.Writes.Count > 0 && bucket.Owner != _incoming.Owner ? MergeOutcome.OtherOwner
+        : _incoming.Writes.Count > 0 && request.Into is { } into && into != bucket.Id ? MergeOutcome.Namesake
         : !_name.Slot.IsNull && !bucket.ShowsVersions() ? MergeOutcome.BucketMissing
         : null;
 
     private IEnumerable<(SharedWrite Write, ConflictReason Reason)> ToLog(
         HeldSlot held, SlotState merged, SharedWrite? shown, SharedWrite[] doubted)
     {
-        bool isLocked = merged.IsPurged
-            && held.Shown?.Record.Fields.AllowRemoval(engine.Environment.Time.GetExpiryTime(), bypassesGovernance: true) == false;
+        // A lock that the removal has not seen cannot keep the version if either lacks a rank.
+        bool isLocked = held.Shown is { Write: var present } && merged.Find(present.Id.Birth) is null && doubted.Length == 0
+            && (merged.SeenLocks ?? present.LockRanks) == present.LockRanks
+            && !present.Record.Fields.AllowRemoval(
+                engine.Environment.Time.GetExpiryTime(), bypassesGovernance: merged is not { IsPurged: true, SeenLocks: null });
         return merged.Writes
             .Where(write => !ReferenceEquals(write, shown) && !held.Hidden.Any(hidden => ReferenceEquals(hidden.Write, write)))
             .Select(write => (write, ConflictReason.Concurrent))
@@ -261,9 +273,9 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
 
         RegisterKey register = RegisterNames.OfObject(bucket.Id, _name.Key);
         _used = _staged.Find(staged => staged.Birth == shown.Id.Birth && staged.Register == register);
-        return _used is null
-            ? Later(async token => await StageAsync(register, shown, token))
-            : MutationDecision.Accept(_used.DraftOf(_name.Slot, shown, lineage));
+        return _used is not null ? MutationDecision.Accept(_used.DraftOf(_name.Slot, shown, lineage))
+            : MustWaitFor(shown) ? Stop(MergeOutcome.BodyMissing)
+            : Later(async token => await StageAsync(register, shown, token));
     }
 
     private static RegisterDraft Amend(HeldWrite present, SharedWrite write, Lineage lineage)
@@ -278,6 +290,16 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
         VersionRecord record = VersionRecordCodec.Decode(entry.Body.Span, data: null, withParts: true);
         byte[] body = VersionRecordCodec.Encode(record with { Fields = record.Fields.WithLoggedBucket(bucket) });
         return MutationDecision.Accept(entry with { Body = body });
+    }
+
+    // A small write of this site is copied at once.
+    private bool MustWaitFor(SharedWrite write) => request.IsQuick && write.Body is null
+        && write.Size > (_incoming.Find(write.Id.Birth) is null ? PieceRange.MostBytes : 0);
+
+    private MutationDecision Stop(MergeOutcome outcome)
+    {
+        _outcome = outcome;
+        return MutationDecision.Nothing;
     }
 
     private MutationDecision Later(Func<CancellationToken, ValueTask> step)
@@ -295,33 +317,51 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
     /// <returns>Null: the write is gone, and the state was read again.</returns>
     private async ValueTask<StagedWrite?> StageAsync(RegisterKey register, SharedWrite write, CancellationToken cancellationToken)
     {
-        bool isForeign = _incoming.Find(write.Id.Birth) is not null;
-        bool isHere = !isForeign;
+        bool isForeign = !_incoming.HasOnlyLocks && _incoming.Find(write.Id.Birth) is not null;
         HeldWrite? kept = request.Intent is { } intent && intent.Intent.State.Find(write.Id.Birth) is not null ? intent.Held : null;
-        if (isForeign && write.Body is null && kept is null)
+        bool isHere = !isForeign || write.Body is not null || write.Size == 0 || kept is not null
+            || await reader.HoldsAsync(_name, write, cancellationToken);
+        if (isHere && await TryAsync(staged => staged.TryFillAsync(write, ReadAsync, cancellationToken)) is { } copied)
         {
-            isHere = await reader.ReadAsync(_name, new PieceRange(write.Id.Birth, 0, 0, 0), cancellationToken) is not null;
+            return copied;
         }
 
-        StagedWrite staged = new(engine.Data, register, write.Id.Birth);
-        _staged.Add(staged);
-        if (await staged.TryFillAsync(write, ReadAsync, cancellationToken))
+        // A copy here may have lost some of its pieces, and is then fetched too.
+        if (isForeign && request.Source is { } source)
         {
-            return staged;
+            WriteTransfer transfer = new(engine, reader, source, _name, write)
+            {
+                Chunks = request.IsResumable ? new SavedChunks(engine, records, Walk, source.Site, _name) : null,
+            };
+            if (await TryAsync(staged => transfer.TryFillAsync(staged, cancellationToken)) is { } fetched)
+            {
+                return fetched;
+            }
+
+            _gone = _gone != write.Id.Birth ? write.Id.Birth : throw new DataUnavailableException("Its site cannot read its data.");
         }
 
-        _staged.Remove(staged);
-        await staged.DisposeAsync();
         await (isForeign ? ReadAgainAsync(cancellationToken) : ValueTask.CompletedTask);
         return null;
 
-        // A copy here may have lost some of its pieces already, and then the rest is fetched.
+        async ValueTask<StagedWrite?> TryAsync(Func<StagedWrite, ValueTask<bool>> fill)
+        {
+            StagedWrite staged = new(engine.Data, register, write.Id.Birth);
+            _staged.Add(staged);
+            if (await fill(staged))
+            {
+                return staged;
+            }
+
+            _staged.Remove(staged);
+            await staged.DisposeAsync();
+            return null;
+        }
+
         async Task<ReadOnlyMemory<byte>?> ReadAsync(PieceRange range) =>
-            write.Body is { } body ? (ReadOnlyMemory<byte>?)body.Slice((int)range.Offset, range.Count)
-            : isHere && await reader.ReadAsync(_name, range, cancellationToken) is { } own ? own
-            : kept is not null && await reader.ReadAsync(kept, range, cancellationToken) is { } bytes ? bytes
-            : isForeign && request.Source is { } source ? await source.ReadBytesAsync(_name, range, cancellationToken)
-            : (ReadOnlyMemory<byte>?)null;
+            write.Body is { } body ? body.Slice((int)range.Offset, range.Count)
+            : kept is not null ? await reader.ReadAsync(kept, range, cancellationToken)
+            : await reader.ReadAsync(_name, range, cancellationToken);
     }
 
     // (2) An entry that is there already is written again, so that it does not expire just when it is needed.

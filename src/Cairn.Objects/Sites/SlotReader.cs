@@ -14,8 +14,12 @@ namespace Cairn.Objects.Sites;
 /// <remarks>Failure: IOException where too few drives answer.</remarks>
 internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, SiteRecords records)
 {
-    /// <summary>Uploads that are being fetched. The record of 10,000 parts is as large as the run of bytes that one call gets.</summary>
-    private readonly RecentWrite?[] _recent = new RecentWrite?[31];
+    /// <summary>A smaller write is fetched within a few round trips.</summary>
+    private const int LeastServedBytes = 4 * PieceRange.MostBytes;
+
+    public ServedWrites Served { get; } = new(engine);
+
+    public FreeSpace Space { get; } = new(engine);
 
     /// <returns>Null: there is none of that name.</returns>
     public async ValueTask<BucketDescription?> FindBucketAsync(string name, CancellationToken cancellationToken)
@@ -53,7 +57,9 @@ internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, Site
         ulong own = (await records.DemandAsync(cancellationToken)).Id;
         HeldWrite shown = new(own, RegisterNames.OfObject(bucket.Id, name.Key), value);
         List<HeldWrite> hidden = [];
-        foreach (WriteId id in shown.Lineage.Hidden)
+
+        // Releases before 0.5.0 took two sites' copies of one write for a conflict.
+        foreach (WriteId id in shown.Lineage.Hidden.Where(id => id.Birth != value.Birth).DistinctBy(id => id.Birth))
         {
             hidden.AddRange(await FindConflictAsync(name, id.Birth, cancellationToken) is { } held ? [held] : []);
         }
@@ -75,27 +81,24 @@ internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, Site
         return value is null ? null : new HeldWrite((await records.DemandAsync(cancellationToken)).Id, register, value);
     }
 
+    /// <summary>Whether this site has the stored bytes of a write, as its object or in the conflict log.</summary>
+    public async ValueTask<bool> HoldsAsync(SlotName name, SharedWrite write, CancellationToken cancellationToken) =>
+        (await FindWriteAsync(name, write.Id.Birth, cancellationToken))?.Write.ContentId == write.ContentId;
+
     /// <summary>Reads a run of one piece of a write, wherever this site holds it now.</summary>
     /// <returns>Null: it holds it no longer.</returns>
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(SlotName name, PieceRange range, CancellationToken cancellationToken)
     {
         // A write never changes its bytes; where its data has gone meanwhile, it is looked for again.
-        // A birth is unique only within its key: versions from another store take theirs from their dates and IDs.
-        if (Array.Find(_recent, known => known?.Name == name && known.Held.Value.Birth == range.Birth) is { } recent
-            && await ReadStoredAsync(recent.Held, range, cancellationToken) is { } bytes)
+        if (Served.Find(name, range) is { } served && await ReadStoredAsync(served, range, cancellationToken) is { } bytes)
         {
             return bytes;
         }
 
-        BucketDescription? bucket = await FindBucketAsync(name.Bucket, cancellationToken);
-        RegisterValue? value = await ReadValueAsync(bucket, name, withInline: true, cancellationToken);
-        HeldWrite? held = value?.Birth == range.Birth
-            ? new HeldWrite((await records.DemandAsync(cancellationToken)).Id, RegisterNames.OfObject(bucket!.Id, name.Key), value)
-            : await FindConflictAsync(name, range.Birth, cancellationToken);
-        if (held?.Record.Pieces.Count > 1)
+        HeldWrite? held = await FindWriteAsync(name, range.Birth, cancellationToken);
+        if (held?.Record.Size > LeastServedBytes)
         {
-            int hash = (int)(range.Birth.Clock >> 16 & 0xFFFF) + name.Key.Sum(letter => letter);
-            _recent[hash % _recent.Length] = new RecentWrite(name, held);
+            await Served.AddAsync(name, held, cancellationToken);
         }
 
         return held is null ? null : await ReadStoredAsync(held, range, cancellationToken);
@@ -140,7 +143,14 @@ internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, Site
         return collector.Written;
     }
 
-    private sealed record RecentWrite(SlotName Name, HeldWrite Held);
+    private async ValueTask<HeldWrite?> FindWriteAsync(SlotName name, Ballot birth, CancellationToken cancellationToken)
+    {
+        BucketDescription? bucket = await FindBucketAsync(name.Bucket, cancellationToken);
+        RegisterValue? value = await ReadValueAsync(bucket, name, withInline: true, cancellationToken);
+        return value?.Birth == birth
+            ? new HeldWrite((await records.DemandAsync(cancellationToken)).Id, RegisterNames.OfObject(bucket!.Id, name.Key), value)
+            : await FindConflictAsync(name, birth, cancellationToken);
+    }
 
     /// <summary>Collects the bytes of a read in memory.</summary>
     internal sealed class Collector(int size) : PipeWriter

@@ -6,7 +6,8 @@ namespace Cairn.Objects.Sites;
 /// <summary>All that a site knows of one version. Sites exchange such states, and merge them.</summary>
 /// <remarks>
 /// Invariants: Merge is commutative, associative and idempotent, so states may come twice, late, in any order and by any way.
-/// A write stands until a state arrives that knows it and does not have it. Nothing else removes one.
+/// A write stands until a state arrives that knows it and does not have it. Nothing else removes one. A purge knows only the locks that
+/// it has seen, so a version outlives it if one of its locks has changed since. Writes with the same birth are copies of one write.
 /// See: Shapiro et al., "Conflict-free replicated data types", 2011: the null version is their multi-value register.
 /// </remarks>
 /// <param name="Name">Which version.</param>
@@ -21,8 +22,17 @@ public sealed record SlotState(SlotName Name)
     /// <summary>Of the null version: all writes that are known, standing or not.</summary>
     public SiteVector Vector { get; init; } = SiteVector.Empty;
 
-    /// <summary>Of another version: it was removed, for ever.</summary>
+    /// <summary>Of another version: it was removed.</summary>
     public bool IsPurged { get; init; }
+
+    /// <summary>The state only changes the locks of writes that the receiver has. It tells of nothing else.</summary>
+    public bool HasOnlyLocks { get; init; }
+
+    /// <summary>The site has this version, but cannot read its record. Not sent.</summary>
+    public bool IsUnreadable { get; init; }
+
+    /// <summary>Of a purge: the locks that it has seen. Null, as from a release before 0.5.0, counts as all locks.</summary>
+    internal LockRanks? SeenLocks { get; init; }
 
     /// <summary>A site that is known to have this state; 0: none. Not sent.</summary>
     public ulong From { get; init; }
@@ -44,23 +54,48 @@ public sealed record SlotState(SlotName Name)
     public SlotState Merge(SlotState other)
     {
         ArgumentNullException.ThrowIfNull(other);
-        return this with
+        if (other.HasOnlyLocks)
+        {
+            return this with { Writes = [.. Writes.Select(write => write.With(other.Find(write.Id.Birth)))] };
+        }
+
+        return !Name.Slot.IsNull ? MergeVersion(other) : this with
         {
             Vector = Vector.With(other.Vector),
-            IsPurged = IsPurged || other.IsPurged,
             Writes =
             [
                 .. Writes.Where(write => other.Find(write.Id.Birth) is not null || !other.Knows(write.Id))
-                    .Select(write => write.With(other.Find(write.Id.Birth))),
-                .. other.Writes.Where(write => !Knows(write.Id)),
+                    .Select(write => write.Unite(other.Find(write.Id.Birth))),
+                .. other.Writes.Where(write => !Knows(write.Id) && Find(write.Id.Birth) is null),
             ],
         };
     }
+
+    /// <summary>Whether both states have a write of the same birth, but with different contents.</summary>
+    public bool Contradicts(SlotState other) =>
+        !other.HasOnlyLocks && Writes.Any(write => other.Find(write.Id.Birth) is { } copy && copy.ETag != write.ETag);
+
+    /// <summary>Returns what a site that is denied these writes must still learn for the copies that it already has.</summary>
+    public SlotState ToLocks() => Writes.Where(write => write.HasLockChanges).ToArray() is [_, ..] locked
+        ? new SlotState(Name) { Owner = Owner, HasOnlyLocks = true, Writes = [.. locked.Select(write => write.ToLocks())] }
+        : new SlotState(Name);
 
     /// <summary>Merging the other state into this one would change nothing.</summary>
     public bool Includes(SlotState other)
     {
         SlotState merged = Merge(other);
-        return merged.IsPurged == IsPurged && Vector.Knows(merged.Vector) && merged.Writes.SequenceEqual(Writes);
+        return (merged.IsPurged, merged.SeenLocks) == (IsPurged, SeenLocks)
+            && Vector.Knows(merged.Vector) && merged.Writes.SequenceEqual(Writes);
+    }
+
+    private SlotState MergeVersion(SlotState other)
+    {
+        SharedWrite? write = Writes is [var own, ..] ? own.With(other.Find(own.Id.Birth)) : other.Writes is [var given, ..] ? given : null;
+        LockRanks? seen = !IsPurged ? other.SeenLocks
+            : !other.IsPurged ? SeenLocks
+            : other.SeenLocks is { } theirs ? SeenLocks?.With(theirs)
+            : null;
+        bool isPurged = (IsPurged || other.IsPurged) && (write is null || seen?.Covers(write.LockRanks) != false);
+        return this with { IsPurged = isPurged, SeenLocks = isPurged ? seen : null, Writes = isPurged || write is null ? [] : [write] };
     }
 }

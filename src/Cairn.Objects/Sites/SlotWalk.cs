@@ -31,10 +31,12 @@ internal sealed class SlotWalk(StoreEngine engine, BucketCatalog buckets, SiteRe
         {
             (List<(string Key, RegisterValue Value)> rows, WalkCursor? more) =
                 await ListAsync(bucket.Id, "", cursor, limit, cancellationToken);
-            foreach ((string key, RegisterValue value) in rows.Where(row => VersionRecordCodec.CanParse(row.Value)))
+            foreach ((string key, RegisterValue value) in rows)
             {
                 SlotState nothing = new(new SlotName(bucket.Name, key, value.Slot));
-                states.Add((await reader.CompleteAsync(bucket, value, nothing, cancellationToken)).State);
+                states.Add(VersionRecordCodec.CanParse(value)
+                    ? (await reader.CompleteAsync(bucket, value, nothing, cancellationToken)).State
+                    : nothing with { IsUnreadable = true });
             }
 
             if (more is not null)

@@ -24,13 +24,13 @@ internal sealed class StagedWrite(DataStore data, RegisterKey register, Ballot b
     /// <returns>False: the source holds the write no longer.</returns>
     /// <exception cref="IOException">The bytes cannot be had or stored.</exception>
     public async ValueTask<bool> TryFillAsync(
-        SharedWrite write, Func<PieceRange, Task<ReadOnlyMemory<byte>?>> read, CancellationToken cancellationToken)
+        SharedWrite write, Func<PieceRange, Task<ReadOnlyMemory<byte>?>> read, CancellationToken cancellationToken, bool readsAhead = true)
     {
         _isEncrypted = write.Record.Fields.Encryption is not null;
         int count = write.Record.Pieces.Count;
         for (int piece = 0; piece < count; piece++)
         {
-            await using PieceBody body = new(write, piece, read);
+            await using PieceBody body = new(write, piece, read, readsAhead);
             try
             {
                 // Only one piece can travel inside the record.

@@ -61,12 +61,20 @@ public sealed class JobControl
     public void StartLifecycle(LifecycleParts parts)
     {
         ArgumentNullException.ThrowIfNull(parts);
-        VersionExpiry expiry = new(_parts.Writes, _parts.Buckets) { Losses = _engine.Losses, IsOwedAsync = parts.IsOwedAsync };
+        VersionExpiry expiry = new(_parts.Writes, _parts.Buckets)
+        {
+            Losses = _engine.Losses,
+            IsOwedAsync = parts.IsOwedAsync,
+            Sites = new SiteGuard(_parts.Writes.Records, parts.Day, _engine.Environment.Time),
+        };
         _lifecycle = new LifecycleWork(_engine, parts, _parts.Catalog, _parts.Settings, expiry, _parts.Abort, AddPass);
     }
 
     /// <summary>Returns, by bucket, the expired bytes that this node has kept in its last pass because a target lacks them.</summary>
-    public IReadOnlyDictionary<string, long> GetWaitingBytes() => _lifecycle?.GetWaitingBytes() ?? [];
+    public IReadOnlyDictionary<string, long> GetWaitingBytes() => _lifecycle?.GetWaitingBytes(forSites: false) ?? [];
+
+    /// <summary>Returns the expired bytes that this node has kept in its last pass because this site lacks changes of others.</summary>
+    public long GetBytesWaitingForSites() => _lifecycle?.GetWaitingBytes(forSites: true).Values.Sum() ?? 0;
 
     /// <summary>Reports what the lifecycle rules would delete from a bucket at the next midnight, one page at a time.</summary>
     /// <param name="bucket">The bucket.</param>

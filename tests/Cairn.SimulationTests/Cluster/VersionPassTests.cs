@@ -137,7 +137,7 @@ public sealed class VersionPassTests
 
         public async ValueTask<ObjectResult<int>> VisitAsync(string run, PassedObject passed, CancellationToken cancellationToken)
         {
-            Assert.Equal((0, null, false), (passed.Newer, passed.Successor, passed.IsCut));
+            Assert.Equal((0, null, false), (passed.Newer, passed.Replaced, passed.IsCut));
             await world.DelayAsync(TimeSpan.FromSeconds(5));
             foreach (RegisterValue version in passed.Versions)
             {

@@ -24,7 +24,7 @@ public sealed class UnreadableValueTests
         long before = await ReadCheckpointAsync(a);
         _drives[0].Refuse = call => call is "OpenShard" or "HoldShards" ? DriveFault.NotFound : DriveFault.None;
         await PutAsync(all, a, Bucket, 300_000);
-        await all.World.DelayAsync(Quarantine.Delay + (1.5 * Quarantine.RetryPeriod));
+        await all.World.DelayAsync(TimeSpan.FromSeconds(20));
 
         Assert.True(await ReadCheckpointAsync(a) > before);
         Assert.True(await IsNamedAsync());
@@ -44,7 +44,7 @@ public sealed class UnreadableValueTests
         }
 
         await b.StartAsync();
-        await all.World.DelayAsync(1.1 * Quarantine.RetryPeriod);
+        await all.World.DelayAsync(TimeSpan.FromSeconds(20));
         Assert.Equal(returns, await SimFederation.ReadAsync(b, Bucket, "key") is not null);
         Assert.False(await IsNamedAsync());
 

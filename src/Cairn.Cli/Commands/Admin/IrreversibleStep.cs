@@ -23,7 +23,8 @@ internal sealed record IrreversibleStep(string Command, string Consequence, stri
         new("admin role remove", "The role will be deleted, and its sessions will end."),
         new("admin share end", "The link will stop working."),
         new("admin site drop", "The superseded write will be deleted from the conflict log."),
-        new("admin site leave", "This site will leave the federation and stop replicating."),
+        new("admin site leave", "This site will leave the federation and stop replicating. "
+            + "No other site has its SQL tables, incomplete uploads, event rules or conflict log."),
         new("admin site remove", "The site will be removed. Data that only it has will never reach the others."),
         new("admin tables close-bucket", "Policies that do not name the tables bucket will lose access to it."),
         new("admin usage", "Releases without usage tracking will refuse to open the store.", "--keep"),

@@ -36,15 +36,38 @@ internal static class SiteCommand
             "Removed the site",
             static (client, site, token) => client.RemoveSiteAsync(site, token),
             "SITE"),
-        Build("leave", "Removes this site from the federation permanently, once another site has all of this site's data. "
-            + "This site keeps its objects.", "",
-            async (_, client, token) =>
+        BuildExcuse(),
+        BuildLeave(),
+    };
+
+    private static CommandWithExamples BuildExcuse()
+    {
+        Argument<string> site = new("SITE") { Description = "The name or ID of another site." };
+        CommandWithExamples command = Build(
+            "excuse",
+            "Lets lifecycle rules run without waiting for an offline site. Its unsent changes to rules and tags then come too late.",
+            " berlin",
+            async (parsed, client, token) =>
+            {
+                await client.ExcuseSiteAsync(parsed.GetRequiredValue(site), token);
+                Console.WriteLine("Lifecycle no longer waits for that site. The excuse ends when the other sites have caught up with it.");
+                return ExitCodes.Success;
+            });
+        command.Add(site);
+        return command;
+    }
+
+    private static CommandWithExamples BuildLeave() => Build(
+        "leave",
+        "Removes this site from the federation permanently, once another site has all of this site's data. This site keeps its objects.",
+        "",
+        async (_, client, token) =>
         {
             await client.LeaveFederationAsync(token);
             Console.WriteLine("This site has left the federation and now runs standalone.");
+            Console.WriteLine("Its SQL tables, incomplete uploads, event rules and conflict log have no copy at the other sites.");
             return ExitCodes.Success;
-        }),
-    };
+        });
 
     private static CommandWithExamples Build(
         string name, string description, string example, Func<ParseResult, AdminClient, CancellationToken, Task<int>> run)
@@ -115,7 +138,7 @@ internal static class SiteCommand
         Option<bool> all = new("--all") { Description = "Keep this site's version of every name that clashes." };
         CommandWithExamples command = Build(
             "keep",
-            "Keeps this site's user, key, group, role, policy or account, and replaces its namesake at other sites.",
+            "Keeps this site's user, key, group, role, policy, account or bucket settings, and replaces its namesake at other sites.",
             " user/ana policy/reports",
             async (parsed, client, token) =>
             {

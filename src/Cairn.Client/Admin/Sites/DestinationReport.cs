@@ -12,6 +12,12 @@ public sealed record DestinationReport(string NodeId, string State, LagReport La
     /// <summary>The age of the oldest of them.</summary>
     public double BehindMs { get; init; }
 
+    /// <summary>The bytes of this site that wait in its transfer queue.</summary>
+    public long QueuedBytes { get; init; }
+
+    /// <summary>This site has everything that the other one had at this time. Null if no such time is known.</summary>
+    public DateTimeOffset? CompleteUntil { get; init; }
+
     public long EventsReplicated { get; init; }
 
     public long EventsReceived { get; init; }

@@ -35,6 +35,9 @@ public sealed record FederationStatus
     /// <summary>What is wrong, and what to do.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 
+    /// <summary>What an operator should know although nothing is wrong. Older servers omit it.</summary>
+    public IReadOnlyList<string>? Notes { get; init; }
+
     /// <summary>The names that mean something else at another site, such as user/ana. Older servers omit it.</summary>
     public IReadOnlyList<string>? Clashes { get; init; }
 

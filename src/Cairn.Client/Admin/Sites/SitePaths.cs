@@ -38,6 +38,9 @@ public static class SitePaths
     /// </summary>
     public const string Keep = Folder + "keep";
 
+    /// <summary>POST with ?site=: lifecycle no longer waits for that site.</summary>
+    public const string Excuse = Folder + "excuse";
+
     /// <summary>POST: this site leaves for good.</summary>
     public const string Leave = Folder + "leave";
 }

@@ -15,7 +15,9 @@ internal sealed record Electorate(IReadOnlyList<SiteMember> Others, int Needed)
 
         // A site that has met nobody yet must not take itself for the majority.
         int expected = Math.Min(options.Factor, options.Seeds.Except(options.Addresses).Count() + 1);
-        int all = others.Length + 1 + (roster.IsOut(site.Id) ? 0 : Math.Max(0, expected - roster.Known.Count));
+
+        // Neither must a removed site, whose writes reach nobody, while the others may grant the same conditions.
+        int all = others.Length + 1 + (roster.IsOut(site.Id) ? 1 : Math.Max(0, expected - roster.Known.Count));
         return new Electorate(others, mode switch { ReplicationMode.Sync => all - 1, ReplicationMode.Quorum => all / 2, _ => 0 });
     }
 }

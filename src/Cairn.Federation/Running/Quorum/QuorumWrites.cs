@@ -23,6 +23,8 @@ internal sealed class QuorumWrites(RunningSite running)
     /// <summary>For keeping or merging a write, beside the time that its bytes take at the least rate that a limit may have.</summary>
     private static readonly TimeSpan MergePatience = TimeSpan.FromSeconds(15);
 
+    private readonly string _closing = Roster.ClosingOf(running.Context.Id);
+
     private SiteContext Site => running.Context;
 
     public static ReplicationMode ModeOf(ReplicationRules rules, SiteOptions options) =>
@@ -35,6 +37,11 @@ internal sealed class QuorumWrites(RunningSite running)
     public async ValueTask<ObjectResult<IWriteVoters?>> AdmitAsync(SlotName name, CancellationToken cancellationToken)
     {
         ReplicationRules ofBucket = await running.Rules.FindAsync(name.Bucket, cancellationToken);
+        if (running.Members.Last.FindTime(_closing) is { } until && until > Site.Time.GetUtcNow() && Site.Shares(name.Bucket))
+        {
+            return ObjectError.SiteQuorumLost;
+        }
+
         ReplicationMode mode = ModeOf(ofBucket, Site.Options);
         if (mode == ReplicationMode.Async)
         {
@@ -68,7 +75,8 @@ internal sealed class QuorumWrites(RunningSite running)
             Parcel<SiteCalls.Fence> answer =
                 await WithinAsync(AskPatience, token => running.Links.CallAsync(other, SiteCalls.Lookup, request, token), stopping);
             SlotState[] states = [.. answer.ReadStates().Where(state => !state.IsUnknown)];
-            if (!await WithinAsync(PatienceFor(states), token => MergeAsync(other, states, drops, token), stopping))
+            if (!await WithinAsync(PatienceFor(states), token => MergeAsync(other, states, drops, token), stopping)
+                || (name.Key.Length > 0 && running.Items.GetClashes(other.Id).Contains(name.Bucket)))
             {
                 return null;
             }
@@ -106,7 +114,7 @@ internal sealed class QuorumWrites(RunningSite running)
         foreach (SlotState state in states)
         {
             isKnown &= await running.Intake.MergeForClientAsync(other, state, drops, intent: null, token)
-                is not (MergeOutcome.BucketMissing or MergeOutcome.DateAhead);
+                is not (MergeOutcome.BucketMissing or MergeOutcome.DateAhead or MergeOutcome.Namesake);
         }
 
         return isKnown;

@@ -89,7 +89,7 @@ internal sealed class WriteVoters(RunningSite running, Electorate electorate, Sl
                 name with { Slot = slot }, place is null ? SlotOffer.MostBodyBytes : -1, running.Work.Stopping);
             return await new Poll(running, electorate, async (other, stopping) =>
             {
-                SlotState offered = await running.Rules.OfferAsync(state, other, stopping);
+                SlotState offered = await running.Rules.OfferWithLocksAsync(state, other, stopping);
                 Parcel<SiteCalls.PushRequest> request = new(
                     new(name.Bucket, drops.GetValueOrDefault(other.Id, -1), place), offered.IsUnknown ? [] : [SlotCodec.Encode(offered)]);
                 return (offered.IsUnknown && name.Key.Length > 0)

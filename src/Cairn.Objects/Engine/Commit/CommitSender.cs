@@ -29,6 +29,9 @@ internal sealed class CommitSender(BackgroundWork background, int maxBacklog, To
     /// <summary>Called for each drive that missed a write: before the commit, and again after it.</summary>
     public Action<DriveHandle>? Missed { get; set; }
 
+    /// <summary>Called when the drives have noted a change for the change log.</summary>
+    public Action? Noted { get; set; }
+
     /// <summary>Called after the commit of a value that may have an outdated erasure code.</summary>
     public Action<RegisterKey, VersionId>? Outdated { get; init; }
 
@@ -211,6 +214,11 @@ internal sealed class CommitSender(BackgroundWork background, int maxBacklog, To
                 isEverywhere &= await call == DriveFault.None;
             }
 #pragma warning restore CA2012
+
+            if (request.Noted != ChangeKind.None)
+            {
+                Noted?.Invoke();
+            }
 
             // Only now do the journals have their lines. After a slow commit, healing has looked at them too early.
             if (request.Missed.Count > 0)

@@ -14,6 +14,9 @@ internal sealed record LinkQuality
     /// </summary>
     public TimeSpan Jitter { get; init; } = TimeSpan.FromMicroseconds(150);
 
+    /// <summary>The rate of each connection, or 0 for no limit.</summary>
+    public long BytesPerSecond { get; init; }
+
     /// <summary>Chance that a packet is lost, or a frame delayed until it is sent again.</summary>
     public double Loss { get; init; }
 

@@ -164,11 +164,11 @@ internal sealed class SimConnection : IFrameConnection
             Deliver(() => _other.Take(copy));
         }
 
-        Deliver(() => _other.Take(frame));
+        Deliver(() => _other.Take(frame), frame.PayloadLength);
         return true;
     }
 
-    private void Deliver(Action arrival)
+    private void Deliver(Action arrival, int bytes = 0)
     {
         LinkQuality quality = Quality;
         TimeSpan delay = _network.DrawDelay(quality);
@@ -183,6 +183,7 @@ internal sealed class SimConnection : IFrameConnection
 
         // A tick later than the one before: what is due at one instant races.
         _lastDue = Math.Max(now + (isLost ? delay + FirstResend : delay).Ticks, _lastDue + 1);
+        _lastDue += quality.BytesPerSecond == 0 ? 0 : bytes * TimeSpan.TicksPerSecond / quality.BytesPerSecond;
         _carried.Enqueue((_lastDue, arrival));
         if (_carried.Count == 1)
         {

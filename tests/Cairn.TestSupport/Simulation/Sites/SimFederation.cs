@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using Cairn.Federation;
 using Cairn.Federation.Reporting;
+using Cairn.Federation.Running;
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Listing;
@@ -59,6 +60,9 @@ internal sealed class SimFederation
     /// <summary>What a client hears of the outcome of its write.</summary>
     public Func<ObjectError, ObjectError> Tell { get; set; } = static error => error;
 
+    /// <summary>Whether an operator ends the clashes between buckets while the sites settle.</summary>
+    public bool ChoosesNamesakes { get; init; }
+
     /// <summary>Starts those that are down, and waits until each has compared itself with all.</summary>
     public async Task StartAsync()
     {
@@ -85,6 +89,12 @@ internal sealed class SimFederation
                     .Where(other =>
                         other.Seen is not { State: SiteState.Active, Pending: 0, Comparing: null, Compared: not null, Problem: null })
                     .Select(other => $"{status.Own.Member.Name} sees {other.Name}: {other.Seen} {string.Join(' ', status.Problems)}")));
+                int at = Array.FindIndex(all, status => status.Others.Any(other => other.Clashes.Count > 0));
+                if (ChoosesNamesakes && at >= 0)
+                {
+                    await up[at].AskAsync(TryKeepAsync);
+                }
+
                 calm = open.Length == 0 ? calm + 1 : 0;
                 return calm > 6;
             },
@@ -169,4 +179,17 @@ internal sealed class SimFederation
         return opened.IsOk
             && await reader!.CopyToAsync(PipeWriter.Create(bytes), 0, reader.Description.Size, default) ? bytes.ToArray() : null;
     });
+
+    private static async ValueTask<bool> TryKeepAsync(ObjectStore store, Site site)
+    {
+        try
+        {
+            return (await site.KeepAsync(_ => true, default)).Count > 0;
+        }
+        catch (IOException)
+        {
+            // The link is not back yet, so the operator tries again.
+            return false;
+        }
+    }
 }

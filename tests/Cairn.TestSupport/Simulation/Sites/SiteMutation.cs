@@ -40,4 +40,10 @@ internal enum SiteMutation
 
     /// <summary>The log takes the notes of the first drive, and counts the others as done.</summary>
     OneDrive,
+
+    /// <summary>Lifecycle does not wait for the changes of other sites.</summary>
+    NoLifecycleWait,
+
+    /// <summary>A purge wins against every lock.</summary>
+    NoLockRanks,
 }

@@ -36,11 +36,12 @@ internal static class SiteMutations
                 new CarelessGuard(store.Replicas.Guard!, mutation),
             _ => store.Replicas.Guard,
         };
+        store.Replicas.View = mutation == SiteMutation.NoLifecycleWait ? null : store.Replicas.View;
         HashSet<StreamCheckpoint> written = [];
         process.Work.Start(async () =>
         {
             while (mutation is SiteMutation.GracePeriod or SiteMutation.DroppedLoser or SiteMutation.TrustedBackup
-                or SiteMutation.NoComparison or SiteMutation.EarlyCheckpoint)
+                or SiteMutation.NoComparison or SiteMutation.EarlyCheckpoint or SiteMutation.NoLockRanks)
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(50), process.Time);
                 try
@@ -63,6 +64,13 @@ internal static class SiteMutations
             foreach ((SlotState removal, _) in (await store.Replicas.ListRemovalsAsync(WalkCursor.Start, 100, default)).Removals)
             {
                 await store.Replicas.ForgetAsync(removal, default);
+            }
+        }
+        else if (mutation == SiteMutation.NoLockRanks)
+        {
+            foreach ((SlotState removal, _) in (await store.Replicas.ListRemovalsAsync(WalkCursor.Start, 100, default)).Removals)
+            {
+                await store.Replicas.MergeAsync(new MergeRequest(removal with { SeenLocks = null }, writes => writes[0]), default);
             }
         }
         else if (mutation == SiteMutation.DroppedLoser)

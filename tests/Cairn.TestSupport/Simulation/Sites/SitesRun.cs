@@ -33,7 +33,7 @@ internal sealed class SitesRun
         _strategy = _random.Pick(Enum.GetValues<ConflictStrategy>());
         int[] drives = [.. Enumerable.Range(0, _random.Pick([2, 3, 3, 3, 4])).Select(_ => _random.Pick([1, 1, 1, 4]))];
         drives[0] = hasCluster ? SimFederation.Cluster : drives[0];
-        _federation = new SimFederation(world, drives, (_, options) => options with { Mode = _mode });
+        _federation = new SimFederation(world, drives, (_, options) => options with { Mode = _mode }) { ChoosesNamesakes = true };
         _history = new SiteHistory(world) { IsOrdered = _mode != ReplicationMode.Async };
         _nemesis = new SiteNemesis(_federation, SimRandom.Named(world.Seed, "nemesis"));
         mutation.Spoil(_federation);

@@ -103,9 +103,11 @@ public sealed class VersionExpiryTests
             "bucket", found => found with { Versioning = BucketVersioning.Enabled }, default);
         Assert.True(bucket.IsOk);
         VersionRequirement requirement = new(store.Engine, new LayoutOfOne(store.Engine.Layout));
-        VersionExpiry expiry = new(
-            new ObjectWrites(store.Engine, new SiteRecords(store.Engine, null!, catalog, requirement), null!, null!),
-            new BucketWrites(catalog, null!));
+        SiteRecords site = new(store.Engine, null!, catalog, requirement);
+        VersionExpiry expiry = new(new ObjectWrites(store.Engine, site, null!, null!), new BucketWrites(catalog, null!))
+        {
+            Sites = new SiteGuard(site, LifecycleDay.Real, store.Engine.Environment.Time),
+        };
         await scenario(store, async verdict =>
         {
             ObjectResult<bool> ended = await expiry.EndAsync(

@@ -42,9 +42,10 @@ public sealed class VersionPassTests
 
             PassedObject[] runs = [.. visitor.Seen.Where(passed => passed.Key == "b")];
             Assert.Equal(2, runs.Length);
-            Assert.Equal((0, null, true), (runs[0].Newer, runs[0].Successor, runs[0].IsCut));
+            Assert.Equal((0, null, true), (runs[0].Newer, runs[0].Replaced, runs[0].IsCut));
             Assert.Equal(
-                (runs[0].Versions.Count, runs[0].Versions[^1].Birth, false), (runs[1].Newer, runs[1].Successor!.Value, runs[1].IsCut));
+                (runs[0].Versions.Count, runs[0].Versions[^1].Birth.Time, false),
+                (runs[1].Newer, runs[1].Replaced!.Value, runs[1].IsCut));
             Assert.Equal(
                 written.Skip(10).Reverse(), runs.SelectMany(run => run.Versions).Select(version => version.Slot));
         },

@@ -1,0 +1,76 @@
+using Cairn.Drives.Registers;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Healing;
+using Cairn.Objects.Records;
+using Cairn.Objects.Swaps;
+
+namespace Cairn.Objects.Sites;
+
+/// <summary>Replaces the lost data of a version with that of another site's copy.</summary>
+/// <remarks>
+/// Invariant: the version keeps its own record, against which the bytes are checked. For its readers, nothing has changed.
+/// Failure: IOException.
+/// </remarks>
+internal sealed class SlotRepair(StoreEngine engine, SlotReader reader, ExtraParity parity)
+{
+    /// <returns>Whether the version has new data.</returns>
+    public async ValueTask<bool> TryAsync(SlotName name, ISlotSource source, CancellationToken cancellationToken)
+    {
+        BucketDescription? bucket = await reader.FindBucketAsync(name.Bucket, cancellationToken);
+        if (await FindAsync(bucket, name, source, cancellationToken) is not { } held
+            || await new LossProbe(engine).FindLossAsync(held.Register, held.Value, cancellationToken)
+                is not (LossKind.Lost or LossKind.Corrupt))
+        {
+            return false;
+        }
+
+        await using StagedWrite staged = new(engine.Data, held.Register, held.Value.Birth);
+        if (!await new WriteTransfer(engine, reader, source, name, held.Write).TryFillAsync(staged, cancellationToken))
+        {
+            return false;
+        }
+
+        RecordFields fields = held.Record.Fields
+            .WithEncryption(held.Write.Record.Fields.Encryption).WithWritten(VersionRecordCodec.GetWritten(held.Value));
+        Lineage? lineage = ReferenceEquals(held.Lineage, Lineage.None) ? null : held.Lineage;
+        RegisterDraft draft = staged.DraftOf(name.Slot, held.Write with { Record = held.Record with { Fields = fields } }, lineage) with
+        {
+            OwnBirth = null, KeepsBirth = true, IsSwap = true,
+        };
+
+        // A canceled write may still take effect.
+        staged.IsKept = true;
+        ObjectResult<RegisterValue?> written = await engine.Quorum.MutateAsync(
+            held.Register,
+            name.Slot,
+            state => state.Slot is { } present && present.Birth == held.Value.Birth && present.Body.Span.SequenceEqual(held.Value.Body.Span)
+                && present.Data.SequenceEqual(held.Value.Data)
+                    ? MutationDecision.Accept(draft)
+                    : MutationDecision.Stop(ObjectError.Conflict),
+            cancellationToken);
+        staged.IsKept = written.Error is ObjectError.None or ObjectError.OutcomeUnknown;
+        await staged.EnsureSpareShardsAsync(parity, written.Demand());
+        foreach (MissedWrite line in await engine.Losses.FindAsync(LossJournal.Unreadable, held.Register, cancellationToken))
+        {
+            await (line.Slot == name.Slot ? LossWatch.ReleaseAsync(engine, line, written.Value, cancellationToken) : default);
+        }
+
+        return true;
+    }
+
+    /// <summary>Returns this site's write if the source has a record of the same stored bytes.</summary>
+    public async ValueTask<HeldWrite?> FindAsync(
+        BucketDescription? bucket, SlotName name, ISlotSource source, CancellationToken cancellationToken)
+    {
+        if (await reader.ReadValueAsync(bucket, name, withInline: false, cancellationToken) is not { } value
+            || !VersionRecordCodec.CanParse(value))
+        {
+            return null;
+        }
+
+        HeldWrite held = new(0, RegisterNames.OfObject(bucket!.Id, name.Key), value);
+        return (await source.ReadStateAsync(name, cancellationToken)).Find(value.Birth)?.ContentId == held.Write.ContentId ? held : null;
+    }
+}
