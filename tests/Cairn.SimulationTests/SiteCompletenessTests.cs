@@ -5,6 +5,7 @@ using Cairn.Objects;
 using Cairn.Objects.Backups;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Lifecycle;
+using Cairn.Objects.Records;
 using Cairn.Objects.Sites;
 using Cairn.Objects.Versions;
 using Cairn.TestSupport.Simulation;
