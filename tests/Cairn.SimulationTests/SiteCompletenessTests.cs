@@ -95,7 +95,8 @@ public sealed class SiteCompletenessTests
         await a.CallAsync(store => store.SetTagsAsync("vault", "k", put.Version, [new("secret", "yes")], default));
         await a.CallAsync(store => store.SetLegalHoldAsync("vault", "k", put.Version, true, default));
         await all.SettleAsync();
-        Assert.Equal(ObjectError.VersionLocked, (await b.CallAsync(store => store.DeleteAsync("vault", "k", put.Version, null, default))).Error);
+        Assert.Equal(
+            ObjectError.VersionLocked, (await b.CallAsync(store => store.DeleteAsync("vault", "k", put.Version, null, default))).Error);
         Assert.Empty((await b.CallAsync(store => store.DescribeAsync("vault", "k", null, default))).Demand().Tags);
     });
 
@@ -105,7 +106,7 @@ public sealed class SiteCompletenessTests
     public void Objects_imported_at_both_sites_are_one_write_unless_they_differ(bool isEqual) => Run(async (all, a, b) =>
     {
         all.CutAll();
-        PutRequest request = new() { Bucket = Bucket, Key = "k", Origin = new VersionOrigin(Guid.Empty, DateTimeOffset.UnixEpoch.AddYears(30)) };
+        PutRequest request = new() { Bucket = Bucket, Key = "k", Origin = new(Guid.Empty, DateTimeOffset.UnixEpoch.AddYears(30)) };
         Content[] contents = [all.Contents.Create(1_000_000), all.Contents.Create(1_000_000)];
         (await all.PutAsync(a, request, contents[0])).Demand();
         (await all.PutAsync(b, request, contents[isEqual ? 0 : 1])).Demand();
@@ -226,8 +227,8 @@ public sealed class SiteCompletenessTests
     public void Limit_of_one_bucket_delays_no_other() => Run(async (all, a, b) =>
     {
         await SetAsync(a, Other, ReplicationRules.Setting, """{"bytesPerSecond": 65536}""");
-        await Task.WhenAll(Enumerable.Range(0, 40).Select(number =>
-            all.PutAsync(a, new PutRequest { Bucket = Other, Key = $"{number}" }, all.Contents.Create(number % 2 == 0 ? 60_000 : 600_000))));
+        await Task.WhenAll(Enumerable.Range(0, 40).Select(number => all.PutAsync(
+            a, new PutRequest { Bucket = Other, Key = $"{number}" }, all.Contents.Create(number % 2 == 0 ? 60_000 : 600_000))));
         await all.World.DelayAsync(TimeSpan.FromSeconds(2));
         await PutAsync(all, a, "urgent", 1_000_000);
         await all.World.DelayAsync(TimeSpan.FromSeconds(2));

@@ -12,7 +12,8 @@ internal static class SiteText
             $"{SafeText.Of(status.NodeId)} is {status.State}; the federation is {status.Status}. "
             + $"Mode {status.ReplicationMode}: a write needs {status.WriteQuorum} of {status.TotalNodes} sites.");
         output.WriteLine();
-        TextTable table = new("SITE", "STATE", "REGION", "ADDRESS", "WAITING", "BEHIND", "LAG P95", "SENT", "COMPLETE UNTIL", "LAST RESYNC", "ID");
+        TextTable table = new(
+            "SITE", "STATE", "REGION", "ADDRESS", "WAITING", "BEHIND", "LAG P95", "SENT", "COMPLETE UNTIL", "LAST RESYNC", "ID");
         foreach ((SiteReport site, DestinationReport? to) in sites.Nodes.Zip(replication.Destinations.Prepend(null)))
         {
             table.Add(

@@ -10,6 +10,7 @@ using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Memory;
 using Cairn.Primitives.Resources;
@@ -169,7 +170,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         {
             try
             {
-                await CopyAsync(attempt, version, mayGoBack: false, cancellationToken);
+                await CopyAsync(attempt, version, mayGoBack: false, cancellationToken, isCurrent: ReferenceEquals(version, current));
             }
             catch (Exception failure) when (IsAboutKey(failure))
             {
@@ -273,7 +274,8 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
     private async Task<TargetObject> AskAsync(Attempt attempt, string key, CancellationToken cancellationToken) =>
         attempt.Answers.Remove(key, out TargetObject? known) ? known : await AskAsync(key, attempt.Change.Key, cancellationToken);
 
-    private async Task CopyAsync(Attempt attempt, ObjectDescription version, bool mayGoBack, CancellationToken cancellationToken)
+    private async Task CopyAsync(
+        Attempt attempt, ObjectDescription version, bool mayGoBack, CancellationToken cancellationToken, bool isCurrent = false)
     {
         ReplicaOutcome outcome = attempt.Outcome;
         if (version.IsDeleteMarker
@@ -294,9 +296,11 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
             return;
         }
 
+        // After a restore, a client's new version can have a lower stamp than a replica that was written under a wrong clock.
+        bool isMisdated = isCurrent && !attempt.Change.IsListed && held?.Birth?.IsAheadOf(time.GetUtcNow()) == true;
         if (held is null
             ? attempt.SparesOthers && copy.Found is not null
-            : held.IsAfter(mark.Stamp) && !(mayGoBack && (rule.SendsRemovals || attempt.Overwrites || version.Version.IsNull)))
+            : held.IsAfter(mark.Stamp) && !isMisdated && !(mayGoBack && (rule.SendsRemovals || attempt.Overwrites || version.Version.IsNull)))
         {
             return;
         }

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization.Metadata;
-using Cairn.Federation.Wire;
 
 namespace Cairn.Federation.Formats;
 

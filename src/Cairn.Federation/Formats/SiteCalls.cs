@@ -1,4 +1,3 @@
-using Cairn.Federation.Wire;
 using Cairn.Objects.Sites;
 using Cairn.Objects.Sites.Intents;
 using Cairn.Primitives.Ids;

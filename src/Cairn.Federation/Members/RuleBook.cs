@@ -35,7 +35,8 @@ internal sealed class RuleBook(SiteContext site, Membership members)
     public IReadOnlyList<string> DescribeScope(SiteMember to, IEnumerable<(string Bucket, string Json)> ofBuckets)
     {
         ReplicationRules all = members.Last.Rules;
-        (string Bucket, ReplicationRules Rules)[] own = [.. ofBuckets.Select(one => (one.Bucket, ReplicationRules.Read(one.Json).Within(all)))];
+        (string Bucket, ReplicationRules Rules)[] own =
+            [.. ofBuckets.Select(one => (one.Bucket, ReplicationRules.Read(one.Json).Within(all)))];
 
         // A bucket's own rules can lift those of the federation.
         string exempt = string.Join(' ', own.Where(one => Describe(one.Rules) != Describe(all)).Select(one => one.Bucket));

@@ -45,7 +45,8 @@ internal sealed class Traffic(SiteContext site, Membership members)
     }
 
     /// <summary>Takes so many bytes from the limit of a bucket, if it has them now.</summary>
-    public bool TryTake(string bucket, ReplicationRules rules, long bytes) => rules.LimitAt(site.Time.GetUtcNow()) is not (> 0 and long limit)
+    public bool TryTake(string bucket, ReplicationRules rules, long bytes) =>
+        rules.LimitAt(site.Time.GetUtcNow()) is not (> 0 and long limit)
         || _byBucket.GetOrAdd(bucket, _ => new TokenBucket(site.Time)).TryTake(bytes, limit);
 
     /// <summary>Waits until the limit of a bucket allows so many bytes of its objects.</summary>

@@ -4,6 +4,7 @@ using Cairn.Federation.Formats;
 using Cairn.Federation.Items;
 using Cairn.Federation.Members;
 using Cairn.Federation.Reporting;
+using Cairn.Federation.Running.Following;
 using Cairn.Federation.Running.Quorum;
 using Cairn.Federation.Streams;
 using Cairn.Federation.Sweeps;

@@ -5,6 +5,7 @@ using Cairn.Federation.Reporting;
 using Cairn.Federation.Rules;
 using Cairn.Federation.Running.Quorum;
 using Cairn.Objects;
+using Cairn.Objects.Backups;
 using Cairn.Objects.Sites;
 
 namespace Cairn.Federation.Running;
@@ -192,7 +193,8 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
 
     private async ValueTask OpenAsync(CancellationToken stopping)
     {
-        SiteIdentity identity = await _parts.Store.Replicas.EnsureSiteAsync(Options.LocalBuckets, stopping);
+        bool isRestored = (await LostPeriod.ReadRestoresAsync(_parts.Store.Documents, stopping)).Length > 0;
+        SiteIdentity identity = await _parts.Store.Replicas.EnsureSiteAsync(Options.LocalBuckets, stopping, isRestored);
         SiteContext context = new(_parts, identity);
         Membership members = new(context);
         await members.StartAsync(stopping);

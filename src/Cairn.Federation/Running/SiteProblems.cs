@@ -46,7 +46,8 @@ internal sealed class SiteProblems(RunningSite running)
     /// <summary>What an operator should know although nothing is wrong.</summary>
     public IEnumerable<string> ListNotes(MemberStatus[] others) =>
     [
-        .. _site.Options.LocalBuckets.Select(bucket => $"SQL tables, which are stored in the bucket {bucket}, have no copy at another site."),
+        .. _site.Options.LocalBuckets.Select(bucket =>
+            $"SQL tables, which are stored in the bucket {bucket}, have no copy at another site."),
         .. others.Where(other => running.IsExcused(other.Member))
             .Select(other => $"Site {other.Member.Name} is excused: lifecycle does not wait for it until this site has caught up with it."),
         .. others.Where(other => IsOlder(other.Member) && !running.IsExcused(other.Member)).Select(other =>

@@ -1,14 +1,19 @@
 using Cairn.Federation.Formats;
 using Cairn.Federation.Items;
 using Cairn.Federation.Reporting;
-using Cairn.Federation.Streams;
-using Cairn.Federation.Transfers;
+using Cairn.Federation.Running.Following;
 
 namespace Cairn.Federation.Running;
 
 /// <summary>Runs this node's jobs for one other site while that site is a member, and reports the site's status.</summary>
 internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncDisposable
 {
+    /// <summary>A resync pauses while the transfer queue is longer than this.</summary>
+    private const int MostQueued = 20_000;
+
+    /// <summary>No later change waits for a page of a resync, so its small objects get more time than those of the log.</summary>
+    private static readonly TimeSpan PagePatience = TimeSpan.FromSeconds(10);
+
     /// <summary>How often an idle job checks for work. The check reads only memory.</summary>
     private static readonly TimeSpan IdlePause = TimeSpan.FromMilliseconds(250);
 
@@ -60,7 +65,9 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
         StartJob("site-resync", $"Resyncing with site {first.Name}", async (other, stopping) =>
         {
             _comparison = await running.Comparisons.FindAsync(other.Id, stopping);
-            return IsDue(other) && await running.Comparisons.StepAsync(other, _queue, stopping) ? TimeSpan.Zero : IdlePause;
+            bool hasMore = IsDue(other) && !(_queue.Reader.Length?.Count > MostQueued)
+                && await running.Comparisons.StepAsync(other, offer => _queue.TakeAsync(other, offer, PagePatience, stopping), stopping);
+            return hasMore ? TimeSpan.Zero : IdlePause;
         });
         StartJob("site-clashes", $"Reading the clashes with site {first.Name}", async (other, stopping) =>
         {

@@ -12,12 +12,6 @@ namespace Cairn.Federation.Streams;
 /// </remarks>
 internal sealed class Comparisons(SiteContext site, SiteLinks links, ItemExchange items, SlotIntake intake)
 {
-    /// <summary>A resync pauses while the transfer queue is longer than this.</summary>
-    private const int MostQueued = 20_000;
-
-    /// <summary>No later change waits for a page, so its small objects get more time than those of the log.</summary>
-    private static readonly TimeSpan PagePatience = TimeSpan.FromSeconds(10);
-
     public static string DocumentOf(ulong other) => $"sites/comparisons/{Roster.NameOf(other)}";
 
     public ValueTask<ComparisonCheckpoint?> FindAsync(ulong other, CancellationToken cancellationToken) =>
@@ -55,7 +49,7 @@ internal sealed class Comparisons(SiteContext site, SiteLinks links, ItemExchang
 
     /// <summary>Compares one page.</summary>
     /// <returns>There is more to do.</returns>
-    public async ValueTask<bool> StepAsync(SiteMember from, TransferQueue queue, CancellationToken cancellationToken)
+    public async ValueTask<bool> StepAsync(SiteMember from, Func<Offer, Task<int>> take, CancellationToken cancellationToken)
     {
         ComparisonCheckpoint? before = await FindAsync(from.Id, cancellationToken);
         if (before?.Cursor is null)
@@ -63,11 +57,6 @@ internal sealed class Comparisons(SiteContext site, SiteLinks links, ItemExchang
             bool isDue = (site.Time.GetUtcNow() - before?.Ended)?.Duration() > site.Options.ComparePeriod;
             await (isDue ? WantAsync(from.Id, cancellationToken, isOwed: false) : ValueTask.CompletedTask);
             return isDue;
-        }
-
-        if (queue.Reader.Length?.Count > MostQueued)
-        {
-            return false;
         }
 
         if (before.Seen == 0)
@@ -80,7 +69,7 @@ internal sealed class Comparisons(SiteContext site, SiteLinks links, ItemExchang
             await links.CallAsync(from, SiteCalls.Walk, new SiteCalls.WalkPlace(before.Cursor), cancellationToken);
         await items.FetchAsync(from, cancellationToken);
         Offer offer = Offer.Read(page.Runs, page.Body.Unreadable, drops, site.Time.GetUtcNow());
-        int changed = await queue.TakeAsync(from, offer, PagePatience, cancellationToken);
+        int changed = await take(offer);
         ComparisonCheckpoint after = before with
         {
             Cursor = page.Body.Cursor,

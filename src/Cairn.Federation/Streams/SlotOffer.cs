@@ -216,7 +216,8 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
         $"{FollowerPrefix}{Roster.NameOf(other.Id)}:{Roster.NameOf(generation)}";
 
     /// <returns>Null if the follower has expired, or if one of the two sites was restored to an earlier state.</returns>
-    private async ValueTask<ChangePage?> AwaitPageAsync(SiteMember from, SiteCalls.Place after, ChangeCursor cursor, CancellationToken token)
+    private async ValueTask<ChangePage?> AwaitPageAsync(
+        SiteMember from, SiteCalls.Place after, ChangeCursor cursor, CancellationToken token)
     {
         (long started, string items, string follower) = (site.Time.GetTimestamp(), members.Items(), FollowerOf(from, after.Generation));
         ChangeFollower? known = (await Changes.ListFollowersAsync(token)).Demand().FirstOrDefault(other => other.Name == follower);
@@ -336,7 +337,8 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
 
             int data = BodyBytes is null ? 0 : state.Writes.Sum(write => write.Body?.Length ?? 0);
             bool fits = !(data > BodyBytes);
-            Runs.Add(SlotCodec.Encode(fits ? state : state with { Writes = [.. state.Writes.Select(write => write with { Body = null })] }));
+            state = fits ? state : state with { Writes = [.. state.Writes.Select(write => write with { Body = null })] };
+            Runs.Add(SlotCodec.Encode(state));
             StateBytes += Runs[^1].Length - (fits ? data : 0);
             BodyBytes -= data;
         }

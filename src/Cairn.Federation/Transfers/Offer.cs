@@ -11,7 +11,8 @@ internal sealed record Offer(IReadOnlyList<SlotState> States, IReadOnlyList<Slot
 {
     /// <summary>Decodes a response. A state that cannot be decoded fails alone.</summary>
     /// <exception cref="InvalidDataException">Not even the name of a state can be read, so nothing could stand for it.</exception>
-    public static Offer Read(IReadOnlyList<ReadOnlyMemory<byte>> runs, IReadOnlyList<SlotName>? unreadable, long drops, DateTimeOffset since)
+    public static Offer Read(
+        IReadOnlyList<ReadOnlyMemory<byte>> runs, IReadOnlyList<SlotName>? unreadable, long drops, DateTimeOffset since)
     {
         List<SlotState> states = [];
         List<SlotName> names = [.. (unreadable ?? []).Where(SlotCodec.IsPossible)];

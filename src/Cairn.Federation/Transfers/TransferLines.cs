@@ -1,4 +1,4 @@
-using Cairn.Federation.Wire;
+using Cairn.Federation.Formats;
 using Cairn.Objects.Sites;
 
 namespace Cairn.Federation.Transfers;

@@ -50,7 +50,8 @@ internal sealed class LogBarrier
 
     private async Task<string[]> AwaitOwnAsync(CancellationToken cancellationToken)
     {
-        DriveHandle[] drives = [.. _engine.Drives.Where(drive => drive is { IsOwn: true, State: DriveState.Online, Timing.IsAside: false })];
+        DriveHandle[] drives =
+            [.. _engine.Drives.Where(drive => drive is { IsOwn: true, State: DriveState.Online, Timing.IsAside: false })];
         bool[] hasPassed = await Task.WhenAll(drives.Select(drive => AwaitAsync(drive, cancellationToken)));
         return [.. drives.Where((_, index) => hasPassed[index]).Select(drive => drive.Id.ToString())];
     }

@@ -49,7 +49,18 @@ public sealed class LostVersions
 
     internal ObjectKeys? Keys { private get; init; }
 
-    internal SiteRecords? Site { private get; init; }
+    internal ReplicaCatalog? Replicas { private get; init; }
+
+    private SiteRepair FromSites => new(_engine, Replicas!.Reader, Replicas.Parity);
+
+    /// <summary>Whether another site has a record of the bytes that this site stores for a version.</summary>
+    public async ValueTask<bool> HasCopyAsync(SlotName name, ISlotSource source, CancellationToken cancellationToken) =>
+        await FromSites.FindAsync(name, source, cancellationToken) is not null;
+
+    /// <summary>Replaces the lost data of a version with that of another site's copy.</summary>
+    /// <returns>False if the data is not lost, or the site has no copy.</returns>
+    public ValueTask<bool> TryFetchAsync(SlotName name, ISlotSource source, CancellationToken cancellationToken) =>
+        FromSites.TryAsync(name, source, cancellationToken);
 
     /// <summary>Returns the names of the first entries without examining them, which is fast.</summary>
     public async Task<IReadOnlyList<string>> ReadNamesAsync(int limit, CancellationToken cancellationToken)
@@ -300,7 +311,7 @@ public sealed class LostVersions
             AbsentDrives = [.. awaited.Concat(drained).Distinct().Select(drive => drive.Id.ToString())],
             NeedsForce = awaited.Count > 0,
         };
-        if (version.Key is { } name && Site?.View is { } view)
+        if (version.Key is { } name && Replicas?.View is { } view)
         {
             version = version with { OtherSite = await view.FindCopyAsync(new SlotName(version.Bucket, name, slot), cancellationToken) };
         }

@@ -3,7 +3,6 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using Cairn.Cluster.Transport;
 using Cairn.Drives.Registers;
-using Cairn.Objects.Backups;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Changes;
 using Cairn.Objects.Engine;
@@ -50,7 +49,6 @@ public sealed class ReplicaCatalog
     private readonly SlotReader _reader;
     private readonly SlotWalk _walk;
     private readonly ExtraParity _parity;
-    private readonly SlotRepair _repair;
 
     // Two sites may offer one large object at once; the second merge finds it here.
     private readonly KeyedLock _merging = new();
@@ -75,7 +73,6 @@ public sealed class ReplicaCatalog
         _parity = new ExtraParity(engine, requirement);
         Intents = new IntentCatalog(engine, _records, _reader, _walk, _parity);
         Queue = new QueuedVersions(engine, _records, _walk);
-        _repair = new SlotRepair(engine, _reader, _parity);
         ClientWrites = new ObjectWrites(engine, _records, _reader, Intents);
         OwnWrites = new ObjectWrites(engine, _records, _reader, Intents);
         buckets.Changed = _ => Interlocked.Increment(ref _itemChanges);
@@ -108,6 +105,10 @@ public sealed class ReplicaCatalog
         set => ClientWrites.Guard = value;
     }
 
+    internal SlotReader Reader => _reader;
+
+    internal ExtraParity Parity => _parity;
+
     internal ObjectWrites ClientWrites { get; }
 
     /// <summary>For lifecycle rules and the like, which wait for no other site.</summary>
@@ -116,8 +117,10 @@ public sealed class ReplicaCatalog
     /// <summary>Makes the store a site, unless it is one. There is no way back to programs that know no sites.</summary>
     /// <param name="localBuckets">Never to be shared, beside those that were named before.</param>
     /// <param name="cancellationToken">It may or may not be a site.</param>
+    /// <param name="isSeeded">Whether the store was restored from a backup.</param>
     /// <exception cref="IOException">Also: a node is in the way, which the message names.</exception>
-    public async ValueTask<SiteIdentity> EnsureSiteAsync(IReadOnlyList<string> localBuckets, CancellationToken cancellationToken)
+    public async ValueTask<SiteIdentity> EnsureSiteAsync(
+        IReadOnlyList<string> localBuckets, CancellationToken cancellationToken, bool isSeeded = false)
     {
         SiteIdentity? site = (await _records.FindAsync(cancellationToken)).Demand();
         if (site is not null && !localBuckets.Any(site.Shares))
@@ -133,7 +136,6 @@ public sealed class ReplicaCatalog
 
         ObjectResult<BucketDescription> hidden = await _buckets.PutAsync(new NewBucket(BucketCatalog.SitesBucket), cancellationToken);
         _ = hidden.Error == ObjectError.BucketAlreadyExists ? null : hidden.Demand();
-        bool isSeeded = (await LostPeriod.ReadRestoresAsync(_records.Documents, cancellationToken)).Length > 0;
         SiteIdentity first = new(_engine.Environment.Entropy.NextUInt64() | 1, []) { HasOnlyOwnWrites = !isSeeded, IsSeeded = isSeeded };
         return await _records.ChangeAsync(
             known => (known ?? first) with { LocalBuckets = [.. localBuckets.Union(known?.LocalBuckets ?? [])] },
@@ -209,14 +211,6 @@ public sealed class ReplicaCatalog
             }
         }
     }
-
-    /// <summary>Whether another site has a record of the bytes that this site stores for a version.</summary>
-    public async ValueTask<bool> HasCopyAsync(SlotName name, ISlotSource source, CancellationToken cancellationToken) =>
-        await _repair.FindAsync(await _reader.FindBucketAsync(name.Bucket, cancellationToken), name, source, cancellationToken) is not null;
-
-    /// <inheritdoc cref="SlotRepair.TryAsync"/>
-    public ValueTask<bool> TryRepairAsync(SlotName name, ISlotSource source, CancellationToken cancellationToken) =>
-        _repair.TryAsync(name, source, cancellationToken);
 
     /// <summary>Whether the drives take any more data.</summary>
     public ValueTask<bool> HasSpaceAsync(CancellationToken cancellationToken) =>

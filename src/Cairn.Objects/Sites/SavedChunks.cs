@@ -34,7 +34,8 @@ internal sealed class SavedChunks(StoreEngine engine, SiteRecords records, SlotW
         BucketId hidden = await records.FindBucketAsync(cancellationToken);
         for (WalkCursor? cursor = WalkCursor.Start; cursor is not null;)
         {
-            (List<(string Key, RegisterValue Value)> rows, cursor) = await walk.ListAsync(hidden, _key, cursor, PageSize, cancellationToken);
+            (List<(string Key, RegisterValue Value)> rows, cursor) =
+                await walk.ListAsync(hidden, _key, cursor, PageSize, cancellationToken);
             slots.UnionWith(rows.Where(row => row.Key == _key).Select(row => row.Value.Slot));
         }
 

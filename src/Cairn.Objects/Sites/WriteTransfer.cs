@@ -46,7 +46,8 @@ internal sealed class WriteTransfer(StoreEngine engine, SlotReader reader, ISlot
             source.ReadBytesAsync(name, missing, write.Size, cancellationToken).GetAsyncEnumerator(cancellationToken);
         try
         {
-            return await staged.TryFillAsync(write, range => ReadAsync(runs, range, cancellationToken), cancellationToken, readsAhead: false);
+            return await staged.TryFillAsync(
+                write, range => ReadAsync(runs, range, cancellationToken), cancellationToken, readsAhead: false);
         }
         catch (DataUnavailableException) when (_saved.Count > 0)
         {

@@ -203,7 +203,7 @@ public sealed class ObjectStore : IAsyncDisposable
     public HealingControl Healing { get; }
 
     /// <summary>The versions that cannot be read, and what an operator can do about them.</summary>
-    public LostVersions Lost => field ??= new(_engine) { Keys = _keys, Site = Replicas.OwnWrites.Records };
+    public LostVersions Lost => field ??= new(_engine) { Keys = _keys, Replicas = Replicas };
 
     public LayoutControl Layouts { get; }
 

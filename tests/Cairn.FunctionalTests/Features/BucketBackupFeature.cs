@@ -88,6 +88,10 @@ internal sealed partial class BucketBackupFeature : Feature
         // A saved replication rule is refused if its target belongs to another store or bucket.
         isSuccess |= output.Contains("FAILED   setting replication: 400", StringComparison.Ordinal)
             && output.EndsWith("; 1 FAILED", StringComparison.Ordinal);
+
+        // Versioning cannot be suspended again once object lock is on.
+        isSuccess |= output.Contains("FAILED   setting versioning: 409", StringComparison.Ordinal)
+            && output.EndsWith("; 1 FAILED", StringComparison.Ordinal);
         Assert.True(isSuccess || mayFail, "The restore has failed without a reason.");
 
         BucketView before = target.View with { Versioning = hasSettings ? "" : target.View.Versioning };

@@ -71,6 +71,8 @@ internal sealed class ExpiryRun
         {
             await CheckAsync(site, hasExcuse: await faults);
         }
+
+        await _world.Excuses.RunCalmPhaseAsync(() => SiteCalmPhase.RunAsync(_all, Ruled));
     }
 
     private async Task SetUpAsync()
@@ -169,7 +171,8 @@ internal sealed class ExpiryRun
 
     private async Task CheckAsync(SimSite site, bool hasExcuse)
     {
-        foreach ((string key, (SimSite owner, Content? content, bool isDraft)) in _last.Where(last => !_isFiltered || last.Value.Owner == site))
+        foreach ((string key, (SimSite owner, Content? content, bool isDraft)) in
+            _last.Where(last => !_isFiltered || last.Value.Owner == site))
         {
             byte[]? read = await SimFederation.ReadAsync(site, Vault, key);
             if (content is null || isDraft ? read is not null : read?.SequenceEqual(content.Bytes) != true)

@@ -1,10 +1,10 @@
 using Cairn.Federation.Formats;
-using Cairn.Federation.Running;
-using Cairn.Federation.Wire;
+using Cairn.Federation.Streams;
+using Cairn.Federation.Transfers;
 using Cairn.Objects.Sites;
 using Cairn.Primitives.Scheduling;
 
-namespace Cairn.Federation.Transfers;
+namespace Cairn.Federation.Running.Following;
 
 /// <summary>Takes in the states of one other site, and finishes those in the background that cannot be merged at once.</summary>
 /// <remarks>
@@ -56,9 +56,10 @@ internal sealed class TransferQueue : IAsyncDisposable
             open.AddRange(IsFinal(outcome) ? [] : [(name, transfer, size)]);
         }
 
-        foreach ((SlotName Name, Transfer? Transfer, long Size)[] some in open.Chunk(Streams.SlotIntake.AtOnce))
+        foreach ((SlotName Name, Transfer? Transfer, long Size)[] some in open.Chunk(SlotIntake.AtOnce))
         {
-            await Task.WhenAll(some.Select(one => QueueAsync(new(from.Id, one.Name, offer.Since, one.Size), one.Transfer, cancellationToken)));
+            await Task.WhenAll(
+                some.Select(one => QueueAsync(new(from.Id, one.Name, offer.Since, one.Size), one.Transfer, cancellationToken)));
         }
 
         return changed;

@@ -5,7 +5,7 @@ using Cairn.Federation.Wire;
 using Cairn.Objects.Sites;
 using Cairn.Primitives.Scheduling;
 
-namespace Cairn.Federation.Sweeps;
+namespace Cairn.Federation.Running.Following;
 
 /// <summary>Fetches the data of the versions that this site has lost from the sites that have them.</summary>
 /// <remarks>Failure: a version that cannot be fetched holds up no other, and is tried again after a growing pause.</remarks>
@@ -20,7 +20,7 @@ internal sealed class LossSweep(SiteContext site, Membership members, SiteLinks 
     {
         SiteMember[] others = [.. members.Last.OthersOf(site.Id).Where(links.IsConnected)];
         bool isFruitless = false;
-        await foreach (SlotName name in others.Length == 0 ? AsyncEnumerable.Empty<SlotName>() : site.Replicas.ListLostAsync(cancellationToken))
+        await foreach (SlotName name in site.Replicas.ListLostAsync(cancellationToken).TakeWhile(_ => others.Length > 0))
         {
             isFruitless |= !await TryRepairAsync(name, others, cancellationToken);
         }
@@ -38,7 +38,7 @@ internal sealed class LossSweep(SiteContext site, Membership members, SiteLinks 
             {
                 ISlotSource source = intake.SourceOf(other, isForRepair: true);
                 if (await calls.WithinAsync(
-                    QuorumWrites.AskPatience, token => site.Replicas.HasCopyAsync(name, source, token), cancellationToken))
+                    QuorumWrites.AskPatience, token => site.Store.Lost.HasCopyAsync(name, source, token), cancellationToken))
                 {
                     return $"Site {other.Name} has a copy, which this site fetches by itself.";
                 }
@@ -58,7 +58,7 @@ internal sealed class LossSweep(SiteContext site, Membership members, SiteLinks 
         {
             try
             {
-                if (await site.Replicas.TryRepairAsync(name, intake.SourceOf(other, isForRepair: true), cancellationToken))
+                if (await site.Store.Lost.TryFetchAsync(name, intake.SourceOf(other, isForRepair: true), cancellationToken))
                 {
                     Log.Repaired(site.Logger, name, other.Name);
                     return true;

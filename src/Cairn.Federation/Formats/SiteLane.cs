@@ -1,4 +1,4 @@
-namespace Cairn.Federation.Wire;
+namespace Cairn.Federation.Formats;
 
 /// <summary>The connections to another site. Each kind of traffic has its own, so that none queues behind another.</summary>
 internal enum SiteLane

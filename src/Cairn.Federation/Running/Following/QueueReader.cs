@@ -1,9 +1,8 @@
 using Cairn.Federation.Formats;
-using Cairn.Federation.Running;
-using Cairn.Federation.Wire;
+using Cairn.Federation.Transfers;
 using Cairn.Objects.Sites;
 
-namespace Cairn.Federation.Transfers;
+namespace Cairn.Federation.Running.Following;
 
 /// <summary>Goes through the rows of one site's transfer queue: it counts them, and starts their transfers bucket by bucket.</summary>
 /// <remarks>

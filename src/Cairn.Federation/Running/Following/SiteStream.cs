@@ -1,10 +1,9 @@
 using Cairn.Federation.Formats;
-using Cairn.Federation.Running;
 using Cairn.Federation.Transfers;
 using Cairn.Objects.Sites;
 using Cairn.Primitives.Scheduling;
 
-namespace Cairn.Federation.Streams;
+namespace Cairn.Federation.Running.Following;
 
 /// <summary>Follows the change log of one other site.</summary>
 /// <remarks>

@@ -2,24 +2,23 @@ using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
-using Cairn.Objects.Healing;
 using Cairn.Objects.Records;
+using Cairn.Objects.Sites;
 using Cairn.Objects.Swaps;
 
-namespace Cairn.Objects.Sites;
+namespace Cairn.Objects.Healing;
 
 /// <summary>Replaces the lost data of a version with that of another site's copy.</summary>
 /// <remarks>
 /// Invariant: the version keeps its own record, against which the bytes are checked. For its readers, nothing has changed.
 /// Failure: IOException.
 /// </remarks>
-internal sealed class SlotRepair(StoreEngine engine, SlotReader reader, ExtraParity parity)
+internal sealed class SiteRepair(StoreEngine engine, SlotReader reader, ExtraParity parity)
 {
     /// <returns>Whether the version has new data.</returns>
     public async ValueTask<bool> TryAsync(SlotName name, ISlotSource source, CancellationToken cancellationToken)
     {
-        BucketDescription? bucket = await reader.FindBucketAsync(name.Bucket, cancellationToken);
-        if (await FindAsync(bucket, name, source, cancellationToken) is not { } held
+        if (await FindAsync(name, source, cancellationToken) is not { } held
             || await new LossProbe(engine).FindLossAsync(held.Register, held.Value, cancellationToken)
                 is not (LossKind.Lost or LossKind.Corrupt))
         {
@@ -61,9 +60,9 @@ internal sealed class SlotRepair(StoreEngine engine, SlotReader reader, ExtraPar
     }
 
     /// <summary>Returns this site's write if the source has a record of the same stored bytes.</summary>
-    public async ValueTask<HeldWrite?> FindAsync(
-        BucketDescription? bucket, SlotName name, ISlotSource source, CancellationToken cancellationToken)
+    public async ValueTask<HeldWrite?> FindAsync(SlotName name, ISlotSource source, CancellationToken cancellationToken)
     {
+        BucketDescription? bucket = await reader.FindBucketAsync(name.Bucket, cancellationToken);
         if (await reader.ReadValueAsync(bucket, name, withInline: false, cancellationToken) is not { } value
             || !VersionRecordCodec.CanParse(value))
         {
