@@ -58,6 +58,8 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
     private (long Count, long Time) _commits;
     private bool _isLone = true;
 
+    private bool IsHurried => _isLone && engine.Commits.Noted is not null && _pause < Period;
+
     private TimeSpan IdleDelay => engine.Environment.Time.GetAlignedDelay(Period);
 
     public Task RunAsync(CancellationToken stopping) => engine.Jobs.Add("changes", JobPolicy.Default with { WaitAsync = WaitAsync })
@@ -122,7 +124,7 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
     }
 
     // A lone change is sealed at once. As soon as two share a segment, the merger keeps its period, so that load makes no more segments.
-    private Task WaitAsync(TimeSpan pause, CancellationToken stopping) => _isLone && engine.Commits.Noted is not null
+    private Task WaitAsync(TimeSpan pause, CancellationToken stopping) => IsHurried
         ? log.Commits.WaitAsync(_commits, pause, stopping)
         : Task.Delay(pause, engine.Environment.Time, stopping);
 
@@ -178,7 +180,7 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
 
         if (oldest is { } found)
         {
-            return _merging.IsDue(found, areMany ? TimeSpan.Zero : _pause);
+            return _merging.IsDue(found, areMany || IsHurried ? TimeSpan.Zero : _pause);
         }
 
         _merging.Rest();
