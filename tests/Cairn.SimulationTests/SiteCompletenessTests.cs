@@ -86,6 +86,67 @@ public sealed class SiteCompletenessTests
     });
 
     [Fact]
+    public void Winner_of_a_conflict_expires_no_earlier_than_the_write_that_it_hides() => Run(async (all, a, b) =>
+    {
+        await SetAsync(a, Bucket, ReplicationRules.Setting, """{"strategy": "first-write-wins"}""");
+        await SetAsync(a, Bucket, "lifecycle", "expire");
+        await all.SettleAsync();
+        all.CutAll();
+        await PutAsync(all, a, "k");
+        await all.World.DelayAsync(Day.Length * 5);
+        await PutAsync(all, b, "k");
+        DateTimeOffset due = Day.EndOf(all.World.Root.Time.GetUtcNow(), 1)!.Value;
+        all.Network.Faults.Clear();
+        await all.AwaitAsync(async () => await SimFederation.ReadAsync(b, Bucket, "k") is null, () => "It never expires.");
+        Assert.True(all.World.Root.Time.GetUtcNow() >= due);
+    });
+
+    [Fact]
+    public void Site_does_not_leave_a_bucket_that_has_the_name_of_the_other_ones_tables_bucket() => Run(async (all, a, b) =>
+    {
+        await b.StopAsync();
+        b.Options = b.Options with { LocalBuckets = [Other] };
+        await all.StartAsync();
+        Assert.Contains(await ProblemsOfAsync(a), problem => problem.Contains("bucket other is not replicated", StringComparison.Ordinal));
+        Assert.IsType<IOException>(
+            await a.AskAsync((_, site) => Record.ExceptionAsync(() => site.LeaveAsync(TimeSpan.FromSeconds(30), default).AsTask())));
+    });
+
+    [Fact]
+    public void Site_seeded_from_a_backup_fetches_only_the_difference_and_revives_nothing() => Run(async (all, a, b) =>
+    {
+        Dictionary<string, byte[]> bodies = new()
+        {
+            ["deleted"] = (await PutAsync(all, a, "deleted")).Bytes, ["kept"] = (await PutAsync(all, a, "kept", 500_000)).Bytes,
+        };
+        BucketDescription bucket = (await a.CallAsync(store => store.GetBucketAsync(Bucket, default))).Demand();
+        byte[] record = (await a.CallAsync(async store => await store.Exact.ReadBucketAsync(bucket, default)))!;
+        var saved = await a.CallAsync(store => store.Exact.ListAsync(bucket.Id, "", default).ToListAsync());
+        await a.CallAsync(store => store.DeleteAsync(Bucket, "deleted", null, null, default));
+        await all.World.DelayAsync(TimeSpan.FromSeconds(30));
+        Assert.Empty((await a.CallAsync(store => store.Replicas.ListRemovalsAsync(WalkCursor.Start, 1, default))).Removals);
+
+        b.Kill(losesPower: true);
+        b.Restore([]);
+        b.Prepare = async store =>
+        {
+            await store.Exact.RequireRecordsAsync(0, default);
+            await store.Exact.EnsureBucketAsync(Bucket, bucket.Created, record, default);
+            foreach ((string key, ExactVersion[] versions) in saved)
+            {
+                await store.Exact.EnsureVersionAsync(bucket.Id, key, versions[0], _ => Task.FromResult(bodies[key]), default);
+            }
+
+            await new LostPeriod(bucket.Created, all.World.Root.Time.GetUtcNow(), true).AddToRestoresAsync(store.Documents, default);
+        };
+        await all.StartAsync();
+        Assert.Null(await SimFederation.ReadAsync(a, Bucket, "deleted"));
+        Assert.Equal(await SimFederation.DescribeAsync(a), await SimFederation.DescribeAsync(b));
+        Assert.Equal("deleted", Assert.Single(await SimFederation.ConflictsOfAsync(b)).Key);
+        Assert.InRange((await StatusOfAsync(a)).Counts.BytesSent, 0, 10_000);
+    });
+
+    [Fact]
     public void Lock_reaches_a_copy_that_the_filter_no_longer_sends() => Run(async (all, a, b) =>
     {
         await a.CallAsync(store => store.CreateBucketAsync(new NewBucket("vault") { HasLock = true }, default));

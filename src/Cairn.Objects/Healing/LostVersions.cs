@@ -188,11 +188,21 @@ public sealed class LostVersions
             return problem;
         }
 
-        RegisterDraft draft = DraftOf(line.Slot, kept.Value);
+        // Other sites may still have the value that it overwrote, which a resync would bring back. A copy of the version itself stays.
+        if (!reverts && version is { Key: { } key, OtherSite: null } && found.Kind != LossKind.Unparsable && Replicas is not null)
+        {
+            await Replicas.RememberRemovalAsync(new SlotName(version.Bucket, key, line.Slot), found.Value!, cancellationToken);
+        }
+
+        return await ReplaceAsync(line, found.Value!, DraftOf(line.Slot, kept.Value), cancellationToken);
+    }
+
+    private async Task<string?> ReplaceAsync(MissedWrite line, RegisterValue lost, RegisterDraft draft, CancellationToken cancellationToken)
+    {
         ObjectResult<RegisterValue?> written = await _engine.Quorum.MutateAsync(
             line.Key,
             line.Slot,
-            state => IsSame(state.Slot, found.Value!)
+            state => IsSame(state.Slot, lost)
                 ? MutationDecision.Accept(draft)
                 : MutationDecision.Stop(ObjectError.Conflict),
             cancellationToken);
@@ -275,7 +285,7 @@ public sealed class LostVersions
         if (!isForced && found.Kind == LossKind.Corrupt)
         {
             return "A download may still return the right bytes. Compare it with its source, and upload it again. "
-                + "Add --force to delete the version anyway, which also deletes any good copies at other sites.";
+                + "Add --force to delete the version anyway.";
         }
 
         return !isForced && found.Kind == LossKind.Unparsable

@@ -381,6 +381,17 @@ public sealed class ReplicaCatalog
         return isGone;
     }
 
+    /// <summary>Tells the other sites, if there are any, that a null version and all that it replaced are about to be removed.</summary>
+    internal async ValueTask RememberRemovalAsync(SlotName name, RegisterValue value, CancellationToken cancellationToken)
+    {
+        if (name.Slot.IsNull && View is not null && (await _records.FindAsync(cancellationToken)).Demand() is { } site
+            && site.Shares(name.Bucket))
+        {
+            ObjectError error = await _records.KeepRemovalAsync(ObjectWrites.RemovalOf(site.Id, name, value), cancellationToken);
+            new ObjectResult<bool>(error, true).Demand();
+        }
+    }
+
     private SlotMerge CreateMerge(MergeRequest request) =>
         new(_engine, _records, _reader, request) { Buckets = _bucketWrites, Keys = _keys, Parity = _parity, Walk = _walk };
 

@@ -140,6 +140,13 @@ internal static class ForcedDelete
         async (version, _) =>
         {
             S3Error? error = call.AuthorizeOther("s3:DeleteObjectVersion", call.Bucket, version.Key, version.VersionName);
+            if (error is null && version.IsDeleteMarker && call.Store.Replicas.View is { } sites
+                && await sites.IsQueuedAsync(call.Bucket, version.Key, call.Cancellation))
+            {
+                error = S3Error.ServiceUnavailable.Because(
+                    "A version that a delete marker hides is still on its way from another site, and would become current. Try again.");
+            }
+
             if (error is null)
             {
                 ObjectResult<DeleteReceipt> result = await call.Store.DeleteAsync(

@@ -2,6 +2,7 @@ using System.Globalization;
 using Cairn.Cluster.Transport;
 using Cairn.Federation;
 using Cairn.Federation.Formats;
+using Cairn.Federation.Transfers;
 using Cairn.Federation.Wire;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Layout;
@@ -121,6 +122,34 @@ public sealed class SlotStateTests
 
         Assert.Equal(start.AddDays(expectedDays), here.With(there).Record.Fields.Retention?.Until);
         Assert.Equal(start.AddDays(expectedDays), there.With(here).Record.Fields.Retention?.Until);
+    }
+
+    [Fact]
+    public void Purge_wins_exactly_if_it_has_seen_the_last_change_of_the_locks()
+    {
+        SharedWrite plain = Write(new SlotState(Name), site: 1, clock: 1).Writes[0];
+        VersionRecord record = plain.Record with { Fields = plain.Record.Fields.WithLegalHold(true) };
+        SharedWrite held = plain with { Record = record, Amended = plain.Amended.Note(plain.Record, record, new Ballot(5, 1)) };
+        SlotState version = new(Name with { Slot = new VersionId(plain.Id.Birth) }) { Writes = [held] };
+
+        Assert.Equal([true, false, false], new LockRanks?[] { plain.LockRanks, held.LockRanks, null }.Select(seen =>
+        {
+            SlotState purge = SlotCodec.Decode(SlotCodec.Encode(new SlotState(version.Name) { IsPurged = true, SeenLocks = seen }));
+            Assert.Equal(Describe(purge.Merge(version)), Describe(version.Merge(purge)));
+            return version.Merge(purge).Writes.Count > 0;
+        }));
+    }
+
+    [Fact]
+    public void State_with_two_copies_of_one_write_is_repaired_and_a_damaged_one_fails_alone()
+    {
+        SlotState one = Write(new SlotState(Name), site: 1, clock: 1);
+        SharedWrite copy = new(one.Writes[0].Id with { Site = 2 }, one.Writes[0].Record, default);
+        byte[] doubled = SlotCodec.Encode(one with { Writes = [copy, one.Writes[0]], Vector = one.Vector.With(copy.Id) });
+
+        Offer offer = Offer.Read([doubled.AsMemory(..^3), doubled], null, 0, default);
+        Assert.Equal([Name], offer.Unreadable);
+        Assert.Equal(one.Writes[0].Id, Assert.Single(Assert.Single(offer.States).Writes).Id);
     }
 
     [Fact]

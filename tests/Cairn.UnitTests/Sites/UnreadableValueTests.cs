@@ -3,6 +3,7 @@ using Cairn.Federation.Streams;
 using Cairn.Objects;
 using Cairn.Objects.Versions;
 using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Disks;
 using Cairn.TestSupport.Simulation.Sites;
 using Cairn.UnitTests.Objects.Commit;
 using Xunit;
@@ -53,6 +54,38 @@ public sealed class UnreadableValueTests
     });
 
     [Fact]
+    public void Lost_data_is_fetched_from_a_site_that_has_it_and_is_not_given_up_meanwhile() => Run(async (all, a, b) =>
+    {
+        await PutAsync(all, a, Bucket, 300_000);
+        await all.SettleAsync();
+        b.Kill(losesPower: true);
+        string id = await LoseAsync(all, a);
+        Assert.Contains("site1 may have a copy", await GiveUpAsync(a, id), StringComparison.Ordinal);
+
+        await all.StartAsync();
+        await all.AwaitAsync(
+            async () => (await a.CallAsync(async store => await store.Lost.ReadNamesAsync(1, default))).Count == 0, () => "It stays lost.");
+        Assert.Equal(await SimFederation.ReadAsync(b, Bucket, "key"), await SimFederation.ReadAsync(a, Bucket, "key"));
+    });
+
+    [Fact]
+    public void Giving_up_an_unsent_version_does_not_revive_what_it_overwrote() => Run(async (all, a, b) =>
+    {
+        await PutAsync(all, a, Bucket, 10);
+        await all.SettleAsync();
+        all.CutAll();
+        await PutAsync(all, a, Bucket, 300_000);
+        string id = await LoseAsync(all, a);
+        all.Network.Faults.Clear();
+        await all.World.DelayAsync(TimeSpan.FromSeconds(20));
+        Assert.Null(await GiveUpAsync(a, id));
+
+        await a.AskAsync((_, site) => site.RepairAsync(default));
+        await all.SettleAsync();
+        Assert.All(await Task.WhenAll(all.Sites.Select(site => SimFederation.ReadAsync(site, Bucket, "key"))), Assert.Null);
+    });
+
+    [Fact]
     public void Unparsable_bucket_stays_at_the_other_site_and_holds_up_no_other_bucket() => Run(async (all, a, b) =>
     {
         all.World.ExpectsFailure = static failure => failure is RecordFormatException;
@@ -72,6 +105,23 @@ public sealed class UnreadableValueTests
         Assert.NotNull(await SimFederation.ReadAsync(b, "other", "key"));
         Assert.True((await b.CallAsync(store => store.GetBucketAsync(Bucket, default))).IsOk);
     });
+
+    private static Task<string?> GiveUpAsync(SimSite site, string id) =>
+        site.CallAsync(async store => await store.Lost.GiveUpAsync(id, isForced: false, default));
+
+    /// <summary>Damages the site's only shard file, and returns the ID of the lost version.</summary>
+    private static async Task<string> LoseAsync(SimFederation all, SimSite site)
+    {
+        await all.World.DelayAsync(TimeSpan.FromSeconds(1));
+        await site.StopAsync();
+        IReadOnlyList<SimDisk> disks = site.BackUp();
+        Assert.NotNull(disks[0].LoseSector(all.World.Random, "shards/"));
+        site.Restore(disks);
+        await site.StartAsync();
+        await Record.ExceptionAsync(() => SimFederation.ReadAsync(site, Bucket, "key"));
+        await all.World.DelayAsync(TimeSpan.FromSeconds(10));
+        return Assert.Single((await site.CallAsync(async store => await store.Lost.ListAsync(null, 10, default))).Versions).Id;
+    }
 
     private static async Task<long> ReadCheckpointAsync(SimSite source) =>
         (await source.CallAsync(store => store.Changes.ListFollowersAsync(default))).Demand()

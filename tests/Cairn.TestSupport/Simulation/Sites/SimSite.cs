@@ -37,6 +37,9 @@ internal abstract class SimSite(SimNetwork network, int number) : ILogger
     /// <summary>Adds parts, such as identities, to each new process.</summary>
     public Func<SiteParts, SiteParts> Extend { get; set; } = static parts => parts;
 
+    /// <summary>Fills the store of each new process before it becomes a site.</summary>
+    public Func<ObjectStore, Task> Prepare { get; set; } = static _ => Task.CompletedTask;
+
     protected SimNetwork Network => network;
 
     protected abstract IEnumerable<SimProcess> Processes { get; }
@@ -86,6 +89,7 @@ internal abstract class SimSite(SimNetwork network, int number) : ILogger
     /// <summary>Call inside the process whose store has just been opened.</summary>
     protected async Task<Site> StartSiteAsync(ObjectStore store, SimProcess process, NodeAddress address)
     {
+        await Prepare(store);
         Site site = await Site.StartAsync(Extend(new SiteParts
         {
             Options = Options,
