@@ -109,7 +109,8 @@ public sealed class SiteCompletenessTests
         await all.StartAsync();
         Assert.Contains(await ProblemsOfAsync(a), problem => problem.Contains("bucket other is not replicated", StringComparison.Ordinal));
         Assert.IsType<IOException>(
-            await a.AskAsync((_, site) => Record.ExceptionAsync(() => site.LeaveAsync(TimeSpan.FromSeconds(30), default).AsTask())));
+            await a.AskAsync((_, site) =>
+                Record.ExceptionAsync(() => site.LeaveAsync(TimeSpan.FromSeconds(30), CancellationToken.None).AsTask())));
     });
 
     [Fact]

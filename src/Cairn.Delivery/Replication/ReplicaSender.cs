@@ -300,7 +300,8 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         bool isMisdated = isCurrent && !attempt.Change.IsListed && held?.Birth?.IsAheadOf(time.GetUtcNow()) == true;
         if (held is null
             ? attempt.SparesOthers && copy.Found is not null
-            : held.IsAfter(mark.Stamp) && !isMisdated && !(mayGoBack && (rule.SendsRemovals || attempt.Overwrites || version.Version.IsNull)))
+            : held.IsAfter(mark.Stamp) && !isMisdated
+                && !(mayGoBack && (rule.SendsRemovals || attempt.Overwrites || version.Version.IsNull)))
         {
             return;
         }

@@ -10,8 +10,11 @@ namespace Cairn.Federation.Formats;
 /// <param name="Changed">Those of them that this site lacked.</param>
 internal sealed record ComparisonCheckpoint(ulong Run, WalkCursor? Cursor, DateTimeOffset? Ended, long Seen, long Changed)
 {
-    /// <summary>The run looks for changes that the log does not name, so this site is not complete before it ends.</summary>
-    public bool IsOwed { get; init; }
+    /// <summary>The run looks for changes that the log does not name. A release before 0.5.0 does not record that.</summary>
+    public bool? IsOwed { get; init; }
+
+    /// <summary>Whether this site is not complete before the run ends.</summary>
+    public bool HoldsBack => Cursor is not null && IsOwed != false;
 
     /// <summary>What the other site has kept from this one since the run began, as in a pull, joined by spaces.</summary>
     public string? Scope { get; init; }

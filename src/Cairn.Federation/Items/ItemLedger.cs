@@ -99,8 +99,9 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
                 List<string> postponed = [];
                 foreach (ItemChange change in plan.Changes)
                 {
-                    // Settings stay until it is known whether their bucket does.
-                    bool isBelow = postponed.Exists(name => change.Name.StartsWith(name + "/", StringComparison.Ordinal));
+                    // Settings stay until it is known whether their bucket does. And a bucket becomes its namesake only with its settings.
+                    bool isBelow = postponed.Exists(name => change.Name.StartsWith(name + "/", StringComparison.Ordinal)
+                        || BucketNamesakes.ItemOf(name) == change.Name);
                     ItemOutcome outcome =
                         isBelow ? ItemOutcome.Postponed : await TryApplyAsync(change, plan, cancellationToken);
                     if (outcome is ItemOutcome.Postponed or ItemOutcome.Partial)

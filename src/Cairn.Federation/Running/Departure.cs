@@ -1,7 +1,7 @@
 using System.Globalization;
+using Cairn.Cluster.Transport;
 using Cairn.Federation.Formats;
 using Cairn.Federation.Rules;
-using Cairn.Objects;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Sites;
 
@@ -112,6 +112,12 @@ internal sealed class Departure(RunningSite running)
     /// <returns>Why the heir refuses, or null if this site has left.</returns>
     private async ValueTask<string?> AskAsync(SiteMember heir, long closed, CancellationToken cancellationToken)
     {
+        // An older node would not look at the transfer queue that a newer one has filled.
+        if (running.Members.FindReceipt(heir.Id) is not null && running.Links.GetVersion(heir) < ProtocolRange.WithIntegrity)
+        {
+            return $"Finish the upgrade of site {heir.Name} first.";
+        }
+
         try
         {
             SiteCalls.Farewell farewell = new((long)_site.Time.GetElapsedTime(closed).TotalMilliseconds);

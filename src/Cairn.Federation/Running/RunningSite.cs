@@ -58,7 +58,7 @@ internal sealed class RunningSite : IAsyncDisposable
         Fetcher = new BodyFetcher(site, members, Links, Rules, Traffic);
         Intake = new SlotIntake(site, work, Links, Rules, Traffic, Fetcher);
         Items = new ItemExchange(site, members, Links, Ledger, Intake);
-        Comparisons = new Comparisons(site, Links, Items, Intake);
+        Comparisons = new Comparisons(site, Links, Items);
         Backlog = new Backlog(site, Traffic);
         Writes = new QuorumWrites(this);
         Problems = new SiteProblems(this);
@@ -101,7 +101,8 @@ internal sealed class RunningSite : IAsyncDisposable
         (Context.IsWorker ? _watches.GetValueOrDefault(other)?.GetProgress() : _progress.GetValueOrDefault(other)) ?? SiteProgress.Unknown;
 
     /// <summary>Whether an operator has excused a site, and this one has not caught up with it since.</summary>
-    public bool IsExcused(SiteMember other) => Members.Last.FindExcuse(other.Id) is { } time && !(ProgressOf(other.Id).Complete >= time);
+    public bool IsExcused(SiteMember other) =>
+        Members.Last.FindExcuse(other.Id) is { } time && ProgressOf(other.Id) is { IsLoaded: true } known && !(known.Complete >= time);
 
     /// <summary>Returns a seed that may be a site of which this one knows nothing, or null.</summary>
     public NodeAddress? FindUnmetSeed() => Members.Last.Known.Count > _unmetSeeds.Count || Members.Last.IsOut(Context.Id)

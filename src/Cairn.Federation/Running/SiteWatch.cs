@@ -8,7 +8,7 @@ namespace Cairn.Federation.Running;
 /// <summary>Runs this node's jobs for one other site while that site is a member, and reports the site's status.</summary>
 internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncDisposable
 {
-    /// <summary>A resync pauses while the transfer queue is longer than this.</summary>
+    /// <summary>A resync pauses while more versions than this are on their way.</summary>
     private const int MostQueued = 20_000;
 
     /// <summary>No later change waits for a page of a resync, so its small objects get more time than those of the log.</summary>
@@ -65,7 +65,7 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
         StartJob("site-resync", $"Resyncing with site {first.Name}", async (other, stopping) =>
         {
             _comparison = await running.Comparisons.FindAsync(other.Id, stopping);
-            bool hasMore = IsDue(other) && !(_queue.Reader.Length?.Count > MostQueued)
+            bool hasMore = IsDue(other) && !running.Problems.IsFull && _queue.Reader.Moving <= MostQueued
                 && await running.Comparisons.StepAsync(other, offer => _queue.TakeAsync(other, offer, PagePatience, stopping), stopping);
             return hasMore ? TimeSpan.Zero : IdlePause;
         });
@@ -102,12 +102,13 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
         IEnumerable<string> waiting = running.Items.GetWaiting(first.Id).Select(BucketNamesakes.ItemOf).OfType<string>();
         return new SiteProgress
         {
+            IsLoaded = queued is not null && Stream.IsLoaded,
             Complete = queued is null ? null : complete,
-            IsResyncing = _comparison is not { IsOwed: false },
+            IsResyncing = _comparison is not { HoldsBack: false },
             Queued = queued?.Count ?? 0,
             QueuedBytes = queued?.Bytes ?? 0,
             Oldest = queued?.Oldest,
-            Problems = [.. new[] { _queue.Reader.Problem, running.Intake.FindContradiction(first) }.OfType<string>()],
+            Problems = _queue.Reader.Problem is { } problem ? [problem] : [],
             Unsettled = [.. waiting.Select(BucketNamesakes.BucketOf).Distinct()],
             Clashes = running.Items.GetClashes(first.Id),
         };

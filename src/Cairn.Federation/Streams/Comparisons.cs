@@ -10,7 +10,7 @@ namespace Cairn.Federation.Streams;
 /// Purpose: joining, returning after the log was given up, and repairing are this one walk. It only ever merges, so it removes
 /// nothing on a guess. Failure: it goes on at its checkpoint. Concurrency: any caller.
 /// </remarks>
-internal sealed class Comparisons(SiteContext site, SiteLinks links, ItemExchange items, SlotIntake intake)
+internal sealed class Comparisons(SiteContext site, SiteLinks links, ItemExchange items)
 {
     public static string DocumentOf(ulong other) => $"sites/comparisons/{Roster.NameOf(other)}";
 
@@ -59,11 +59,6 @@ internal sealed class Comparisons(SiteContext site, SiteLinks links, ItemExchang
             return isDue;
         }
 
-        if (before.Seen == 0)
-        {
-            intake.ForgetContradiction(from.Id);
-        }
-
         long drops = (await site.Replicas.FindSiteAsync(cancellationToken)).Drops;
         Parcel<SiteCalls.WalkPlace> page =
             await links.CallAsync(from, SiteCalls.Walk, new SiteCalls.WalkPlace(before.Cursor), cancellationToken);
@@ -74,7 +69,6 @@ internal sealed class Comparisons(SiteContext site, SiteLinks links, ItemExchang
         {
             Cursor = page.Body.Cursor,
             Ended = page.Body.Cursor is null ? site.Time.GetUtcNow() : before.Ended,
-            IsOwed = before.IsOwed && page.Body.Cursor is not null,
             Seen = before.Seen + page.Runs.Count,
             Changed = before.Changed + changed,
         };
@@ -89,5 +83,5 @@ internal sealed class Comparisons(SiteContext site, SiteLinks links, ItemExchang
     }
 
     private static ComparisonCheckpoint Begin(ComparisonCheckpoint? stored, ulong run, bool isOwed) =>
-        new(run, WalkCursor.Start, stored?.Ended, 0, 0) { IsOwed = isOwed || stored?.IsOwed == true, Scope = stored?.Scope };
+        new(run, WalkCursor.Start, stored?.Ended, 0, 0) { IsOwed = isOwed || stored?.HoldsBack == true, Scope = stored?.Scope };
 }

@@ -26,21 +26,11 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
     private readonly ConcurrentDictionary<(ulong Site, bool IsLarge, bool IsForClient), AsyncLock> _turns = new();
     private readonly ConcurrentDictionary<ulong, DeliveryDispatcher<MergeTask, MergeTask.MergeResponse>> _nodes = new();
     private readonly ConcurrentDictionary<ConflictStrategy, long> _conflicts = new();
-    private readonly ConcurrentDictionary<ulong, SlotName> _contradictions = new();
 
     /// <summary>Conflicts that this node has found since it started.</summary>
     public IReadOnlyDictionary<ConflictStrategy, long> Conflicts => _conflicts;
 
     public BucketMatches Matches { get; } = new();
-
-    /// <summary>Returns a sentence about a version that has other contents at a site, or null.</summary>
-    public string? FindContradiction(SiteMember other) => _contradictions.TryGetValue(other.Id, out SlotName name)
-        ? $"{name} has the same date at site {other.Name}, but other contents. Each site keeps its own. Upload the right one again, "
-            + "delete the wrong version, and run 'cairn admin site repair' to find any others."
-        : null;
-
-    /// <summary>Call when a resync begins, which finds the contradictions that remain.</summary>
-    public void ForgetContradiction(ulong other) => _contradictions.TryRemove(other, out _);
 
     public int CountNodes(SiteMember from) => NodesFor(from).GetCapacity(tasksPerNode: 1);
 
@@ -60,7 +50,7 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
                 () => task with { State = SlotCodec.Encode(state) },
                 _ => MergeHereAsync(from, state, task, cancellationToken),
                 cancellationToken));
-        await CountAsync(from, state, response.Outcome, cancellationToken);
+        await CountAsync(state, response.Outcome, cancellationToken);
         traffic.MeterOf(from.Id).NoteReceived(response.Outcome is MergeOutcome.Applied or MergeOutcome.Conflict ? 1 : 0);
         return response.Outcome;
     }
@@ -78,7 +68,7 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
         };
         MergeOutcome outcome =
             await TurnsOf(from, state).RunAsync(() => site.Replicas.MergeAsync(request, cancellationToken), cancellationToken);
-        await CountAsync(from, state, outcome, cancellationToken);
+        await CountAsync(state, outcome, cancellationToken);
         return outcome;
     }
 
@@ -149,16 +139,12 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
         return new(await site.Replicas.MergeAsync(request, token));
     }
 
-    private async ValueTask CountAsync(SiteMember from, SlotState state, MergeOutcome outcome, CancellationToken cancellationToken)
+    private async ValueTask CountAsync(SlotState state, MergeOutcome outcome, CancellationToken cancellationToken)
     {
         if (outcome == MergeOutcome.Conflict)
         {
             ConflictStrategy strategy = (await rules.FindAsync(state.Name.Bucket, cancellationToken)).Strategy ?? default;
             _conflicts.AddOrUpdate(strategy, 1, (_, count) => count + 1);
-        }
-        else if (outcome == MergeOutcome.Contradiction)
-        {
-            _contradictions[from.Id] = state.Name;
         }
     }
 

@@ -210,7 +210,7 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
     }
 
     /// <returns>What is trimmed by then; null: ask again later.</returns>
-    private async ValueTask<long?> TryAppendAsync(long next, IReadOnlyList<ChangeNote> segment, CancellationToken stopping)
+    private async ValueTask<long?> TryAppendAsync(long next, List<ChangeNote> segment, CancellationToken stopping)
     {
         ObjectError error = await log.Segments.CreateAsync(next, segment, stopping);
 

@@ -42,8 +42,9 @@ internal sealed class SiteGuard(SiteRecords records, LifecycleDay day, TimeProvi
 
     /// <summary>Whether a verdict must wait because other sites may have versions of its key that this one lacks.</summary>
     public async ValueTask<bool> HoldsAsync(
-        string bucket, string key, LifecycleVerdict verdict, DateTimeOffset midnight, CancellationToken cancellationToken)
+        BucketDescription life, string key, LifecycleVerdict verdict, DateTimeOffset midnight, CancellationToken cancellationToken)
     {
+        string bucket = life.Name;
         if (records.View is not { } view || view.GetComplete(bucket, heedsExcuses: false) == DateTimeOffset.MaxValue)
         {
             return false;
@@ -54,11 +55,13 @@ internal sealed class SiteGuard(SiteRecords records, LifecycleDay day, TimeProvi
             return true;
         }
 
-        // A marker may hide versions at other sites, and a purged version comes back if it was locked there.
+        // A marker may hide versions at other sites, and a purged version comes back if it was locked there. The key is listed
+        // again last, because such a version may have arrived since it was judged.
         return verdict.Subject is { IsDeleteMarker: true, NoncurrentSince: null }
             && (view.GetComplete(bucket, heedsExcuses: false) < midnight
                 || !await view.ReceivesAllAsync(bucket, key, cancellationToken)
-                || await records.HasRemovalAsync(new SlotName(bucket, key, VersionId.Null), cancellationToken));
+                || await records.HasRemovalAsync(new SlotName(bucket, key, VersionId.Null), cancellationToken)
+                || await records.HasOlderAsync(RegisterNames.OfObject(life.Id, key), verdict.Version.Birth, cancellationToken));
     }
 
     /// <summary>

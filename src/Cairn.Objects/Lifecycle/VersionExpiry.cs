@@ -78,7 +78,7 @@ internal sealed class VersionExpiry(ObjectWrites writes, BucketWrites buckets)
     private async ValueTask<ObjectResult<bool>> IsHeldAsync(
         BucketDescription bucket, string key, LifecycleVerdict verdict, DateTimeOffset at, CancellationToken cancellationToken)
     {
-        if (verdict.NewClass is null && await Sites.HoldsAsync(bucket.Name, key, verdict, at, cancellationToken))
+        if (verdict.NewClass is null && await Sites.HoldsAsync(bucket, key, verdict, at, cancellationToken))
         {
             return true;
         }

@@ -6,7 +6,7 @@ namespace Cairn.Objects.Sites;
 /// <param name="Source">The ID of that site.</param>
 /// <param name="Name">The version.</param>
 /// <param name="Since">This site lacks no change of the version that was made before this time.</param>
-/// <param name="Size">The bytes that may have to be fetched.</param>
+/// <param name="Size">The bytes that may have to be fetched, or 0 if that is unknown.</param>
 public sealed record QueuedVersion(ulong Source, SlotName Name, DateTimeOffset Since, long Size)
 {
     /// <summary>It changes whenever a further state is queued.</summary>

@@ -46,7 +46,7 @@ public sealed class QueuedVersions
     public async ValueTask FinishAsync(QueuedVersion row, DateTimeOffset merged, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(row);
-        if (row.Size > SavedChunks.ChunkBytes)
+        if (row.Size is 0 or > SavedChunks.ChunkBytes)
         {
             await new SavedChunks(_engine, _records, _walk, row.Source, row.Name).DropAsync(cancellationToken);
         }

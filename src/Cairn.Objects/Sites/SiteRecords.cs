@@ -78,6 +78,17 @@ internal sealed class SiteRecords(StoreEngine engine, DocumentCatalog documents,
         : name.Slot.IsNull ? new SlotState(name) { Vector = VersionRecordCodec.DecodeFields(value.Body.Span).Lineage.Vector }
         : new SlotState(name) { IsPurged = true, SeenLocks = VersionRecordCodec.DecodeFields(value.Body.Span).SeenLocks };
 
+    /// <summary>Whether an object has a version below a birth.</summary>
+    public async ValueTask<bool> HasOlderAsync(RegisterKey key, Ballot birth, CancellationToken cancellationToken)
+    {
+        ListRequest older = new()
+        {
+            Space = key.Space, Bucket = key.Bucket, Prefix = key.Name, From = key.Name, OlderThan = birth, AllVersions = true, Limit = 1,
+        };
+        RegisterPage page = (await engine.Quorum.ListAsync(older, cancellationToken)).Demand();
+        return page.Rows is [var first, ..] ? first.Name.Span.SequenceEqual(key.Name.Span) : !page.IsEnd;
+    }
+
     /// <summary>Whether the removal of any version of a key is remembered.</summary>
     public async ValueTask<bool> HasRemovalAsync(SlotName name, CancellationToken cancellationToken) =>
         (await engine.Quorum.ReadAsync(await RegisterOfAsync(RemovalPrefix, name, cancellationToken), null, false, cancellationToken))

@@ -32,6 +32,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
     private long _drops = request.Drops;
     private MergeOutcome _outcome;
     private Ballot? _gone;
+    private SavedChunks? _chunks;
 
     // What a decision leaves to be done before the next attempt, and the staged bytes that it uses.
     private Func<CancellationToken, ValueTask>? _next;
@@ -81,6 +82,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
 
             if (_next is null)
             {
+                await (_chunks?.DropAsync(cancellationToken) ?? ValueTask.CompletedTask);
                 return _outcome;
             }
 
@@ -333,7 +335,9 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
             {
                 Chunks = request.IsResumable ? new SavedChunks(engine, records, Walk, source.Site, _name) : null,
             };
-            if (await TryAsync(staged => transfer.TryFillAsync(staged, cancellationToken)) is { } fetched)
+            StagedWrite? fetched = await TryAsync(staged => transfer.TryFillAsync(staged, cancellationToken));
+            _chunks = transfer.HasChunks ? transfer.Chunks : _chunks;
+            if (fetched is not null)
             {
                 return fetched;
             }

@@ -8,7 +8,7 @@ namespace Cairn.Objects.Sites;
 /// <remarks>
 /// Steps: (1) check that the write fits; (2) fetch the runs that no earlier attempt has saved; (3) while the transfer is slow, save each
 /// chunk as well. A fast transfer saves nothing, because that would double its writes to spare a few seconds.
-/// Failure: IOException. The saved chunks stay until their row of the queue ends, unless they may be the cause.
+/// Failure: IOException. The saved chunks stay until the merge or its row of the queue ends, unless they may be the cause.
 /// </remarks>
 internal sealed class WriteTransfer(StoreEngine engine, SlotReader reader, ISlotSource source, SlotName name, SharedWrite write)
 {
@@ -23,6 +23,9 @@ internal sealed class WriteTransfer(StoreEngine engine, SlotReader reader, ISlot
 
     /// <summary>Null if the transfer cannot be continued.</summary>
     public SavedChunks? Chunks { get; init; }
+
+    /// <summary>Whether this attempt has found or saved chunks.</summary>
+    public bool HasChunks { get => field || _saved.Count > 0; private set; }
 
     /// <returns>False if the source no longer holds the write.</returns>
     public async ValueTask<bool> TryFillAsync(StagedWrite staged, CancellationToken cancellationToken)
@@ -110,6 +113,7 @@ internal sealed class WriteTransfer(StoreEngine engine, SlotReader reader, ISlot
     {
         try
         {
+            HasChunks = true;
             await Task.Yield();
             await Chunks!.SaveAsync(slot, write, runs, cancellationToken);
         }

@@ -32,6 +32,7 @@ internal sealed class QueueReader(RunningSite running, TransferLines lines, Func
     private Census _census;
     private Census _added;
     private long? _counted;
+    private long _stuck;
 
     /// <summary>The length of the queue, which may be too high for a moment. Null until it has been counted.</summary>
     public Census? Length
@@ -44,6 +45,9 @@ internal sealed class QueueReader(RunningSite running, TransferLines lines, Func
             }
         }
     }
+
+    /// <summary>The number of rows in buckets whose transfers succeed. The others may wait for an administrator.</summary>
+    public long Moving => (Length?.Count ?? 0) - Interlocked.Read(ref _stuck);
 
     /// <summary>Why a version could not be merged, or null.</summary>
     public string? Problem
@@ -113,7 +117,7 @@ internal sealed class QueueReader(RunningSite running, TransferLines lines, Func
         }
 
         await TakeQuarantineAsync(from, cancellationToken);
-        Census found = default;
+        (Census found, long stuck) = (default, 0);
         for (WalkCursor? cursor = WalkCursor.Start; cursor is not null;)
         {
             (IReadOnlyList<QueuedVersion> rows, cursor) =
@@ -122,12 +126,13 @@ internal sealed class QueueReader(RunningSite running, TransferLines lines, Func
             lock (_gate)
             {
                 rows.DistinctBy(row => row.Name.Bucket).ToList().ForEach(row => _rounds.TryAdd(row.Name.Bucket, new Round()));
+                stuck += rows.Count(row => _rounds[row.Name.Bucket] is { HasFailed: true } or { Failures: > 0 });
             }
         }
 
         lock (_gate)
         {
-            (_census, _counted) = (found.With(_added), started);
+            (_census, _counted, _stuck) = (found.With(_added), started, stuck);
             if (_census.Count == 0)
             {
                 _problems.Clear();
@@ -215,8 +220,15 @@ internal sealed class QueueReader(RunningSite running, TransferLines lines, Func
             // One unreadable state fails the whole call. Each transfer now asks for its own.
         }
 
-        long bucketBytes = transfers.Length == 0 ? 0 : await running.Fetcher.FindBucketBytesAsync(from, bucket, cancellationToken);
-        Array.ForEach(transfers, transfer => add(from, transfer, bucketBytes));
+        try
+        {
+            long bucketBytes = transfers.Length == 0 ? 0 : await running.Fetcher.FindBucketBytesAsync(from, bucket, cancellationToken);
+            Array.ForEach(transfers, transfer => add(from, transfer, bucketBytes));
+        }
+        catch (Exception failure) when (SiteWork.IsExpected(failure))
+        {
+            NoteOutcome(rows[0].Name, $"The objects of the bucket {bucket} could not be replicated yet. {failure.Message}");
+        }
     }
 
     // Release 0.4.0 kept the versions that it had skipped in a document.

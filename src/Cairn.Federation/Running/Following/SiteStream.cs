@@ -39,11 +39,17 @@ internal sealed class SiteStream(RunningSite running, TransferQueue queue) : IAs
     /// <inheritdoc cref="SiteProgress.Complete"/>
     public DateTimeOffset? Complete => (_applied ?? _saved)?.Complete;
 
+    /// <summary>Whether the checkpoint has been read. It is false again before the complete time is forgotten.</summary>
+    public bool IsLoaded { get; private set; }
+
     public static string DocumentOf(ulong other) => $"sites/streams/{Roster.NameOf(other)}";
 
     /// <summary>Reads the checkpoint, so that the complete time is known even while the other site is away.</summary>
-    public async ValueTask LoadAsync(ulong other, CancellationToken cancellationToken) =>
+    public async ValueTask LoadAsync(ulong other, CancellationToken cancellationToken)
+    {
         _saved ??= await _site.FindAsync(DocumentOf(other), SiteJson.Default.StreamCheckpoint, cancellationToken);
+        IsLoaded = true;
+    }
 
     public async ValueTask StepAsync(SiteMember from, CancellationToken cancellationToken)
     {
@@ -89,7 +95,7 @@ internal sealed class SiteStream(RunningSite running, TransferQueue queue) : IAs
     /// <summary>Gives up what is under way. The next step begins at the checkpoint.</summary>
     public async ValueTask DisposeAsync()
     {
-        _next = null;
+        (_next, IsLoaded) = (null, false);
         _abandoned.Cancel();
 
         // Nothing behind the checkpoint counts as merged.
@@ -143,7 +149,7 @@ internal sealed class SiteStream(RunningSite running, TransferQueue queue) : IAs
         async Task TakeAsync(Task previous, CancellationToken token)
         {
             await Task.WhenAll(queue.TakeAsync(from, offer, BatchPatience, token), previous); // (4)
-            bool isWhole = mark is not null && await running.Comparisons.FindAsync(from.Id, token) is { IsOwed: false, Ended: not null };
+            bool isWhole = mark is not null && await running.Comparisons.FindAsync(from.Id, token) is { HoldsBack: false };
             _applied = _applied! with { Position = position, Complete = isWhole ? mark : _applied.Complete };
         }
     }

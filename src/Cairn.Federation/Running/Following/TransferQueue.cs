@@ -29,9 +29,6 @@ internal sealed class TransferQueue : IAsyncDisposable
 
     public QueueReader Reader { get; }
 
-    /// <summary>Whether a merge has ended, so that trying again is useless.</summary>
-    public static bool IsFinal(MergeOutcome? outcome) => outcome is <= MergeOutcome.Conflict or MergeOutcome.Contradiction;
-
     /// <param name="from">The other site.</param>
     /// <param name="offer">Its states.</param>
     /// <param name="patience">How long small objects may take before they get rows, which cost two writes each.</param>
@@ -52,7 +49,7 @@ internal sealed class TransferQueue : IAsyncDisposable
         foreach ((SlotName name, Transfer? transfer, long size, MergeOutcome? first) in tried)
         {
             MergeOutcome? outcome = transfer?.Ended.Task is { IsCompleted: true } ended ? await ended : first;
-            changed += outcome is MergeOutcome.Known or MergeOutcome.Contradiction ? 0 : 1;
+            changed += outcome == MergeOutcome.Known ? 0 : 1;
             open.AddRange(IsFinal(outcome) ? [] : [(name, transfer, size)]);
         }
 
@@ -75,10 +72,18 @@ internal sealed class TransferQueue : IAsyncDisposable
         Reader.Reset();
     }
 
+    private static bool IsFinal(MergeOutcome? outcome) => outcome <= MergeOutcome.Conflict;
+
     private async Task<(SlotName, Transfer?, long, MergeOutcome?)> TryMergeAsync(
         SiteMember from, SlotState state, Offer offer, CancellationToken cancellationToken)
     {
         long size = state.Writes.Sum(write => write.Size);
+        if (state.HasOnlyLocks && _lines.Has(state.Name))
+        {
+            // The copy to which the locks belong is still on its way.
+            return (state.Name, null, size, null);
+        }
+
         try
         {
             MergeOutcome outcome = await _running.Intake.MergeAsync(from, state, offer.Drops, isQuick: true, cancellationToken); // (1)
@@ -185,6 +190,8 @@ internal sealed class TransferQueue : IAsyncDisposable
             MergeOutcome.OtherOwner => $"The bucket {state.Name.Bucket} belongs to different accounts on two sites, so its objects are not "
                 + "replicated. Delete one of the two buckets.",
             MergeOutcome.Namesake => $"The objects of the bucket {state.Name.Bucket} wait until both sites agree on its settings.",
+            MergeOutcome.Contradiction => $"{state.Name} has the same date at site {from.Name}, but other contents. Each site keeps its "
+                + "own until you upload the right one again or delete the version.",
             _ => null,
         });
         QueuedVersion? row;
