@@ -78,6 +78,13 @@ internal sealed class ServerProcess : IAsyncDisposable
         return StartAsync(program, [.. SingleNode(port, folder), .. flags], port, folder: null);
     }
 
+    /// <summary>Starts a node whose only drive is a folder, which somebody else removes.</summary>
+    public static Task<ServerProcess> StartOnOneDriveAsync(string drive, string[] flags)
+    {
+        int port = FindPort();
+        return StartAsync(Cairn, ["server", "--address", $"127.0.0.1:{Text(port)}", drive, .. flags], port, folder: null);
+    }
+
     /// <summary>Starts nodes that form one store, optionally with further environment variables.</summary>
     /// <returns>The nodes; each is to be disposed.</returns>
     public static Task<ServerProcess[]> StartClusterAsync(

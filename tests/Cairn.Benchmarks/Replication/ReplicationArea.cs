@@ -9,7 +9,7 @@ namespace Cairn.Benchmarks.Replication;
 
 /// <summary>Measures how fast four nodes replicate small objects by one rule, to a Cairn node that is 50 ms away.</summary>
 /// <remarks>
-/// A round writes new objects while the proxy holds all traffic back, and then times how the backlog drains. The writes are timed
+/// A round writes new objects while the link holds all traffic back, and then times how the backlog drains. The writes are timed
 /// separately, because they would otherwise compete with both sides for the processors of one machine.
 /// </remarks>
 internal static class ReplicationArea
@@ -37,18 +37,18 @@ internal static class ReplicationArea
     private static async Task RunAsync(int rounds)
     {
         await using ServerProcess target = await ServerProcess.StartCairnAsync(ServerProcess.PickFolder(Path.GetTempPath()));
-        using DelayingProxy proxy = new(new Uri(target.Endpoint).Port, RoundTrip);
+        using EmulatedLink link = new(RoundTrip);
         ServerProcess[] nodes = await ServerProcess.StartClusterAsync(ServerProcess.PickFolder(Path.GetTempPath()));
         try
         {
             using S3Client source = new(OptionsOf(nodes[0])), replicas = new(OptionsOf(target));
             using AdminClient admin = new(OptionsOf(nodes[0]));
             await Task.WhenAll(source.CreateBucketAsync(Bucket, default), replicas.CreateBucketAsync(Bucket, default));
-            await AddRuleAsync(source, admin, proxy);
+            await AddRuleAsync(source, admin, link.Expose(1, new Uri(target.Endpoint).Port));
             List<(double Writing, double Draining)> seconds = [];
             for (int round = 1; round <= WarmUpRounds + rounds; round++)
             {
-                seconds.Add((await WriteBacklogAsync(nodes[0], proxy, round), await DrainAsync(nodes, admin, round)));
+                seconds.Add((await WriteBacklogAsync(nodes[0], link, round), await DrainAsync(nodes, admin, round)));
                 await Console.Error.WriteLineAsync(
                     $"round {round}: written in {seconds[^1].Writing:F1} s, sent in {seconds[^1].Draining:F1} s");
             }
@@ -66,11 +66,11 @@ internal static class ReplicationArea
         }
     }
 
-    private static async Task AddRuleAsync(S3Client source, AdminClient admin, DelayingProxy proxy)
+    private static async Task AddRuleAsync(S3Client source, AdminClient admin, string target)
     {
         RemoteTargetReport added = await admin.SetRemoteTargetAsync(
             Bucket,
-            new() { Address = $"{proxy.Endpoint}/{Bucket}", AccessKey = ServerProcess.AccessKey, SecretKey = ServerProcess.SecretKey },
+            new() { Address = $"http://{target}/{Bucket}", AccessKey = ServerProcess.AccessKey, SecretKey = ServerProcess.SecretKey },
             default);
         string rule = $"<Rule><Status>Enabled</Status><Destination><Bucket>{added.Arn}</Bucket></Destination></Rule>";
         await source.PutBucketSettingAsync(
@@ -84,10 +84,10 @@ internal static class ReplicationArea
     }
 
     /// <returns>The seconds that the writes took.</returns>
-    private static async Task<double> WriteBacklogAsync(ServerProcess node, DelayingProxy proxy, int round)
+    private static async Task<double> WriteBacklogAsync(ServerProcess node, EmulatedLink link, int round)
     {
         TaskCompletionSource written = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        proxy.Gate = written.Task;
+        link.Gate = written.Task;
         LoadReport report = await LoadGenerator.RunAsync(
             node, $"--op put --size 4KiB --clients 64 --bucket {Bucket} --prefix {round}/ --operations {Objects} --duration 10m --keep");
         written.SetResult();

@@ -15,6 +15,7 @@ namespace Cairn.Benchmarks.Sites;
 /// the same time, so that a busy machine slows both alike.
 /// mixed: the same after the second site has written too, so that the first reads what each PUT replaces.
 /// backlog: the second site returns after many PUTs; then single PUTs show the lag.
+/// link80 and link400: the <see cref="LongLinkRows"/> on a link of 1 Gbit/s with a round trip of that many milliseconds.
 /// </remarks>
 internal static class SitesArea
 {
@@ -35,16 +36,19 @@ internal static class SitesArea
         int rounds = arguments is [string first, ..] ? int.Parse(first, CultureInfo.InvariantCulture) : 5;
         foreach (string part in arguments.Length > 1 ? arguments[1..] : ["puts", "backlog"])
         {
-            if (part is not ("puts" or "mixed" or "backlog"))
+            if (part is not ("puts" or "mixed" or "backlog" or "link80" or "link400"))
             {
-                Console.Error.WriteLine($"There is no part {part}. Name puts, mixed or backlog behind the number of rounds.");
+                Console.Error.WriteLine($"There is no part {part}. Name puts, mixed, backlog, link80 or link400 after the rounds.");
                 return 2;
             }
 
             string folder = ServerProcess.PickFolder(Path.GetTempPath());
             try
             {
-                RunAsync(folder, rounds, part).GetAwaiter().GetResult();
+                Task<List<(string, double)>> measuring = part.StartsWith("link", StringComparison.Ordinal)
+                    ? LongLinkRows.MeasureAsync(folder, rounds, TimeSpan.FromMilliseconds(part == "link80" ? 80 : 400))
+                    : MeasureAsync(folder, rounds, part);
+                Print(measuring.GetAwaiter().GetResult());
             }
             finally
             {
@@ -55,7 +59,23 @@ internal static class SitesArea
         return 0;
     }
 
-    private static async Task RunAsync(string folder, int rounds, string part)
+    public static S3ClientOptions OptionsOf(ServerProcess node) =>
+        new() { Endpoint = new Uri(node.Endpoint), AccessKey = ServerProcess.AccessKey, SecretKey = ServerProcess.SecretKey };
+
+    public static Task EnableVersioningAsync(S3Client client, string bucket) => client.PutBucketSettingAsync(
+        bucket, "versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"u8.ToArray(), default);
+
+    private static void Print(List<(string Row, double Value)> figures)
+    {
+        foreach (IGrouping<string, double> row in figures.GroupBy(figure => figure.Row, figure => figure.Value))
+        {
+            Spread spread = Spread.Of(row);
+            Console.WriteLine(
+                FormattableString.Invariant($"{row.Key,-62} {spread.Median,9:F2}  ({spread.Lowest:F2} to {spread.Highest:F2})"));
+        }
+    }
+
+    private static async Task<List<(string, double)>> MeasureAsync(string folder, int rounds, string part)
     {
         string[] addresses = [$"127.0.0.1:{ServerProcess.FindPort()}", $"127.0.0.1:{ServerProcess.FindPort()}"];
         await using ServerProcess alone = await StartAsync("alone");
@@ -71,26 +91,17 @@ internal static class SitesArea
             ? [.. await MeasureBacklogAsync(first, second, rounds), .. await MeasureLagsAsync(first, second)]
             : await MeasurePutsAsync(alone, first, rounds);
         figures.Add(("changes that wait for the other site in the end", (await AwaitAsync(sender, _ => true)).Pending ?? 0));
-        foreach (IGrouping<string, double> row in figures.GroupBy(figure => figure.Row, figure => figure.Value))
-        {
-            Spread spread = Spread.Of(row);
-            Console.WriteLine(
-                FormattableString.Invariant($"{row.Key,-62} {spread.Median,9:F2}  ({spread.Lowest:F2} to {spread.Highest:F2})"));
-        }
+        return figures;
 
         Task<ServerProcess> StartAsync(string name, params string[] flags) => ServerProcess.StartOnDrivesAsync(
             ServerProcess.Cairn, Directory.CreateDirectory(Path.Combine(folder, name)).FullName, [.. flags, "--console-address", "off"]);
     }
 
-    private static S3ClientOptions OptionsOf(ServerProcess node) =>
-        new() { Endpoint = new Uri(node.Endpoint), AccessKey = ServerProcess.AccessKey, SecretKey = ServerProcess.SecretKey };
-
     private static async Task MakeBucketsAsync(ServerProcess node)
     {
         using S3Client client = new(OptionsOf(node));
         await Task.WhenAll(Buckets.Select(bucket => client.CreateBucketAsync(bucket, default)));
-        await client.PutBucketSettingAsync(
-            "versioned", "versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"u8.ToArray(), default);
+        await EnableVersioningAsync(client, "versioned");
     }
 
     private static async Task<List<(string, double)>> MeasurePutsAsync(ServerProcess alone, ServerProcess site, int rounds)
