@@ -59,6 +59,7 @@ internal static class LostOperations
         Written = lost.Written,
         LastReadable = lost.LastReadable,
         AbsentDrives = lost.AbsentDrives,
+        OtherSite = lost.OtherSite,
         IsLocked = lost.IsLocked,
         Remedy = lost.Remedy,
     };

@@ -18,6 +18,9 @@ public sealed record LostEntry(string Id, string Name, string Version, string St
     /// <summary>The drives that may still hold shards of the version, because they are offline, recovering or drained.</summary>
     public required IReadOnlyList<string> AbsentDrives { get; init; }
 
+    /// <summary>A sentence about another site that has a copy or may have one, or null.</summary>
+    public string? OtherSite { get; init; }
+
     /// <summary>Whether object lock protects the version.</summary>
     public bool IsLocked { get; init; }
 

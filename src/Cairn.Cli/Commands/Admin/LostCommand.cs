@@ -175,6 +175,11 @@ internal static class LostCommand
             output.WriteLine("Wait for them. Only 'cairn salvage' reads a drained drive. If it is gone, revert or give up the version.");
         }
 
+        foreach (LostEntry entry in entries.Where(entry => entry.OtherSite is not null))
+        {
+            output.WriteLine($"{SafeText.Of(entry.Name)}: {SafeText.Of(entry.OtherSite!)}");
+        }
+
         output.WriteLine("If you have another copy of an object, upload it again instead of changing it here.");
         foreach (LostEntry entry in entries.Where(entry => entry.Remedy is not null))
         {

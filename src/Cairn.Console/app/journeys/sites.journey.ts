@@ -74,6 +74,9 @@ it('shows three sites, sets a rule, and removes one that is lost', async () => {
   const { page, faults } = await openPage(browser);
   await signIn(page, `${stores[0]!.nodes[0]!.console}/sites`);
   await page.getByRole('heading', { name: '3 sites, all up to date' }).waitFor({ timeout: 60_000 });
+  const others = page.getByRole('region', { name: 'Other sites' });
+  await others.getByRole('columnheader', { name: 'Complete until' }).waitFor();
+  await expect.poll(() => others.getByRole('cell', { name: 'not yet' }).count(), { timeout: 60_000 }).toBe(0);
   await page.getByRole('textbox', { name: 'Rules for all buckets' }).fill('{"strategy": "first-write-wins"}');
   await page.getByRole('button', { name: 'Save rules' }).click();
   await page.getByText('The rules were saved').waitFor();

@@ -55,6 +55,11 @@ export default function Sites() {
                   {problem}
                 </Note>
               ))}
+              {now.federation.notes?.map(note => (
+                <Note key={note} state="work">
+                  {note}
+                </Note>
+              ))}
               {now.others.length > 0 && (
                 <div className={css.pair}>
                   <Panel title="Replication lag">
@@ -105,6 +110,7 @@ function Others({ known, onChange }: { known: Known; onChange: () => Promise<unk
           { name: 'Status', cell: site => <StateWord state={standing(site).state}>{standing(site).text}</StateWord> },
           { name: 'Pending', isNumber: true, cell: site => (site.pending === null ? 'all' : count(site.pending)) },
           { name: 'Sent', isNumber: true, cell: site => bytes(site.bytes_sent) },
+          { name: 'Complete until', cell: site => (site.complete_until ? time(site.complete_until) : 'not yet') },
           { name: 'Last resync', cell: site => (site.last_compared === null ? 'not yet' : time(site.last_compared)) },
           {
             name: <span className="heard">Actions</span>,
