@@ -62,8 +62,8 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
 
     private TimeSpan IdleDelay => engine.Environment.Time.GetAlignedDelay(Period);
 
-    public Task RunAsync(CancellationToken stopping) => engine.Jobs.Add("changes", JobPolicy.Default with { WaitAsync = WaitAsync })
-        .RunAsync(async token => log.IsPossible ? await TakeTurnAsync(token) : IdleDelay, stopping);
+    public Task RunAsync(CancellationToken stopping) =>
+        engine.Jobs.Add("changes", JobPolicy.Default with { WaitAsync = WaitAsync }).RunAsync(TakeTurnAsync, stopping);
 
     /// <summary>How long notes wait for others to share their segment.</summary>
     /// <remarks>
@@ -128,9 +128,15 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
         ? log.Commits.WaitAsync(_commits, pause, stopping)
         : Task.Delay(pause, engine.Environment.Time, stopping);
 
-    private async ValueTask<TimeSpan> TakeTurnAsync(CancellationToken stopping)
+    private async ValueTask<TimeSpan?> TakeTurnAsync(CancellationToken stopping)
     {
+        // Every turn renews the mark. With an old one, the next wait would end at once.
         _commits = log.Commits.GetMark();
+        if (!log.IsPossible)
+        {
+            return IdleDelay;
+        }
+
         bool hasRemoved = await MaintainAsync(stopping);
         if (!await IsDueAsync())
         {

@@ -17,6 +17,7 @@ internal sealed class SimScheduler(World world, WorldOptions options)
     private readonly PriorityQueue<Alarm, (long Due, long Order)> _alarms = new();
     private long _alarmOrder;
     private long _stepsAtInstant;
+    private long _alarmsBeforeStep;
 
     public long NowTicks { get; private set; }
 
@@ -66,6 +67,12 @@ internal sealed class SimScheduler(World world, WorldOptions options)
 
     private void SetAlarm(TimeSpan delay, Alarm alarm)
     {
+        // A loop whose waits all end at once never returns to the scheduler, so it counts no steps.
+        if (_alarmOrder - _alarmsBeforeStep > options.StepLimitPerInstant)
+        {
+            throw world.Fail("The program runs in a circle: one step keeps setting timers.\n" + Environment.StackTrace);
+        }
+
         long due = NowTicks + Math.Max(0, delay.Ticks);
         _alarms.Enqueue(alarm, (due, _alarmOrder++));
     }
@@ -99,6 +106,7 @@ internal sealed class SimScheduler(World world, WorldOptions options)
     private void CountStep()
     {
         Steps++;
+        _alarmsBeforeStep = _alarmOrder;
         if (Steps > options.StepLimit)
         {
             throw world.Fail("The scenario did not end within the step limit.");
