@@ -162,6 +162,31 @@ public sealed class NamesakeTests : IAsyncDisposable
         await GrantAsync(site, writer, "work");
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_account_that_got_a_bucket_while_it_was_removed_elsewhere_keeps_its_users(bool isNorthFirst)
+    {
+        await JoinAsync();
+        AccountReceipt account = await _north.Admin.AddAccountAsync("tenant", Token);
+        using AdminClient owner = _north.Administer(account.AccessKey, account.SecretKey);
+        KeyReceipt app = await owner.AddUserAsync(new() { Name = "app", Policies = ["readwrite"] }, Token);
+        await PartitionAsync(
+            isNorthFirst,
+            () => _north.Admin.RemoveAccountAsync(account.Id, Token),
+            async () =>
+            {
+                Assert.Equal(200, (await _south.As(app.AccessKey!, app.SecretKey!).PutAsync("/rented", "")).Status);
+                Assert.Equal(200, (await _south.As(app.AccessKey!, app.SecretKey!).PutAsync("/rented/k", "kept")).Status);
+            });
+        await SettleAsync();
+        foreach (TestSite site in Both)
+        {
+            await AwaitAsync(async () => (await site.As(app.AccessKey!, app.SecretKey!).GetAsync("/rented/k")).Status == 200);
+            Assert.Equal(200, (await site.As(account.AccessKey, account.SecretKey).GetAsync("/rented/k")).Status);
+        }
+    }
+
     private async Task JoinAsync()
     {
         await _north.JoinAsync(_north);
