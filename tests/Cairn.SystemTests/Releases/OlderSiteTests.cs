@@ -1,5 +1,7 @@
+using System.Text;
 using System.Text.Json;
 using Amazon.S3;
+using Amazon.S3.Model;
 using Cairn.Client.Admin;
 using Cairn.SystemTests.Harness;
 using static Cairn.SystemTests.Sites.SiteProcesses;
@@ -68,14 +70,15 @@ public sealed class OlderSiteTests
     }
 
     [Theory]
-    [InlineData("905bd7b0")]
-    [InlineData("efb9a809")]
-    public async Task Objects_travel_both_ways_with_a_supported_release(string commit)
+    [InlineData("905bd7b0", 300_000)]
+    [InlineData("efb9a809", 300_000)]
+    [InlineData("efb9a809", 80_000_000)]
+    public async Task Objects_travel_both_ways_with_a_supported_release(string commit, int size)
     {
         await using ProcessNode north = await StartAsync("north", _seed), south = await StartOlderAsync(commit);
         using AmazonS3Client newer = S3Clients.Create(TestEndpoint.Of(north), retries: 3);
         using AmazonS3Client older = S3Clients.Create(TestEndpoint.Of(south), retries: 3);
-        string text = new('x', 300_000);
+        string text = new('x', size);
         await newer.PutBucketAsync("files");
         await newer.WriteAsync("files", "north", text);
         await AwaitEqualAsync(north, south);
@@ -84,6 +87,47 @@ public sealed class OlderSiteTests
         Assert.Equal(text, await older.ReadAsync("files", "north"));
         Assert.Equal(text, await newer.ReadAsync("files", "south"));
         await AwaitHealthyAsync(north, 2);
+    }
+
+    [Fact]
+    public async Task A_locked_version_that_an_older_site_deletes_stays_in_the_conflict_log_under_its_locks()
+    {
+        await using ProcessNode north = await StartAsync("north", _seed), south = await StartOlderAsync("efb9a809");
+        using AmazonS3Client here = S3Clients.Create(TestEndpoint.Of(north), retries: 2);
+        using AmazonS3Client there = S3Clients.Create(TestEndpoint.Of(south), retries: 2);
+        await here.PutBucketAsync(new PutBucketRequest { BucketName = "vault", ObjectLockEnabledForBucket = true });
+        string version = (await here.WriteAsync("vault", "key", "kept")).VersionId;
+        await AwaitEqualAsync(north, south);
+        await south.KillAsync();
+        await here.PutObjectLegalHoldAsync(new() { BucketName = "vault", Key = "key", LegalHold = new() { Status = "ON" } });
+        await here.PutObjectRetentionAsync(new()
+        {
+            BucketName = "vault", Key = "key", Retention = new() { Mode = "GOVERNANCE", RetainUntilDate = DateTime.UtcNow.AddDays(1) },
+        });
+        await north.KillAsync();
+        await south.StartAsync();
+        await there.DeleteObjectAsync("vault", "key", version);
+        await north.StartAsync();
+        await AwaitEqualAsync(north, south);
+
+        using AdminClient root = Administer(north);
+        string id = Assert.Single((await root.ListConflictsAsync("", "", default)).Conflicts).Kept.Id;
+        foreach (string lacking in (string[])["PutObjectLegalHold", "BypassGovernanceRetention"])
+        {
+            string policy = $$"""
+                {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "admin:SiteReplicationOperation"},
+                    {"Effect": "Allow", "Action": "s3:*", "Resource": "*"},
+                    {"Effect": "Deny", "Action": "s3:{{lacking}}", "Resource": "*"}]}
+                """;
+            await root.PutPolicyAsync(lacking, Encoding.UTF8.GetBytes(policy), default);
+            KeyReceipt key = await root.AddUserAsync(new UserRequest { Name = lacking, Policies = [lacking] }, default);
+            using AdminClient user = new(new TestEndpoint(north.Endpoint, key.AccessKey!, key.SecretKey!).ToOptions());
+            AdminException denied = await Assert.ThrowsAsync<AdminException>(() => user.DropConflictAsync("vault", "key", id, default));
+            Assert.Equal("AccessDenied", denied.Code);
+        }
+
+        await root.DropConflictAsync("vault", "key", id, default);
+        Assert.Empty((await root.ListConflictsAsync("", "", default)).Conflicts);
     }
 
     [Fact]

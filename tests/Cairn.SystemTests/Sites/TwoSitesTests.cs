@@ -147,48 +147,6 @@ public sealed class TwoSitesTests
     }
 
     [Fact]
-    public async Task Dropping_a_locked_entry_of_the_conflict_log_takes_the_rights_to_lift_its_locks()
-    {
-        await using ProcessNode north = await StartAsync("north", _northPort);
-        await using ProcessNode south = await StartAsync("south", _southPort, _northPort);
-        using AmazonS3Client here = S3Clients.Create(TestEndpoint.Of(north), retries: 2);
-        using AmazonS3Client there = S3Clients.Create(TestEndpoint.Of(south), retries: 2);
-        await here.PutBucketAsync(new PutBucketRequest { BucketName = "vault", ObjectLockEnabledForBucket = true });
-        string version = (await here.WriteAsync("vault", "key", "kept")).VersionId;
-        await AwaitEqualAsync(north, south);
-        await south.KillAsync();
-        await here.PutObjectLegalHoldAsync(new() { BucketName = "vault", Key = "key", LegalHold = new() { Status = "ON" } });
-        await here.PutObjectRetentionAsync(new()
-        {
-            BucketName = "vault", Key = "key", Retention = new() { Mode = "GOVERNANCE", RetainUntilDate = DateTime.UtcNow.AddDays(1) },
-        });
-        await north.KillAsync();
-        await south.StartAsync();
-        await there.DeleteObjectAsync("vault", "key", version);
-        await north.StartAsync();
-        await AwaitEqualAsync(north, south);
-
-        using AdminClient root = Administer(north);
-        string id = Assert.Single((await root.ListConflictsAsync("", "", default)).Conflicts).Kept.Id;
-        foreach (string lacking in (string[])["PutObjectLegalHold", "BypassGovernanceRetention"])
-        {
-            string policy = $$"""
-                {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "admin:SiteReplicationOperation"},
-                    {"Effect": "Allow", "Action": "s3:*", "Resource": "*"},
-                    {"Effect": "Deny", "Action": "s3:{{lacking}}", "Resource": "*"}]}
-                """;
-            await root.PutPolicyAsync(lacking, Encoding.UTF8.GetBytes(policy), default);
-            KeyReceipt key = await root.AddUserAsync(new UserRequest { Name = lacking, Policies = [lacking] }, default);
-            using AdminClient user = new(new TestEndpoint(north.Endpoint, key.AccessKey!, key.SecretKey!).ToOptions());
-            AdminException denied = await Assert.ThrowsAsync<AdminException>(() => user.DropConflictAsync("vault", "key", id, default));
-            Assert.Equal("AccessDenied", denied.Code);
-        }
-
-        await root.DropConflictAsync("vault", "key", id, default);
-        Assert.Empty((await root.ListConflictsAsync("", "", default)).Conflicts);
-    }
-
-    [Fact]
     public async Task Site_is_destroyed_and_joins_anew_while_an_application_goes_on_with_its_key()
     {
         await using ProcessNode north = await StartAsync("north", _northPort);
