@@ -11,6 +11,8 @@ namespace Cairn.Migration.Versions;
 /// <summary>The requests that a migration sends to one bucket of Cairn. Writes use the headers of MinIO's replication.</summary>
 internal sealed class TargetBucket(SourceBucket original, S3Client client, ServerReader reader)
 {
+    private const string DateHeader = "x-minio-source-mtime";
+
     public static KeyValuePair<string, string> Replication { get; } = new("x-minio-source-replication-request", "true");
 
     public string Name => original.Name;
@@ -28,7 +30,7 @@ internal sealed class TargetBucket(SourceBucket original, S3Client client, Serve
     public static KeyValuePair<string, string>[] OriginOf(VersionPlan plan) =>
     [
         Replication,
-        new("x-minio-source-mtime", plan.Modified.UtcDateTime.ToString("O", CultureInfo.InvariantCulture)),
+        new(DateHeader, plan.Modified.UtcDateTime.ToString("O", CultureInfo.InvariantCulture)),
         new("x-minio-source-etag", Uri.EscapeDataString(plan.Source.ETag)),
     ];
 
@@ -59,7 +61,12 @@ internal sealed class TargetBucket(SourceBucket original, S3Client client, Serve
         var modified = DateTimeOffset.Parse(headers["last-modified"], CultureInfo.InvariantCulture);
         CopyMark? mark = CopyMark.Parse(headers.GetValueOrDefault(CopyMark.Header));
         bool isOwn = mark?.Owner == CopyMark.ComputeOwner(original, key, id, modified);
-        return new TargetVersion(key, id, modified, headers["etag"].Trim('"'), new(new VersionDetails(headers, tags)), isOwn ? mark : null);
+        return new TargetVersion(key, id, modified, headers["etag"].Trim('"'), new(new VersionDetails(headers, tags)), isOwn ? mark : null)
+        {
+            Planned = isOwn && headers.TryGetValue(DateHeader, out string? date)
+                ? DateTimeOffset.Parse(date, CultureInfo.InvariantCulture)
+                : null,
+        };
     }
 
     /// <summary>Reads a copy, and returns why that failed. Returns null if it did not.</summary>

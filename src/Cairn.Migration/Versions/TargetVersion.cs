@@ -4,6 +4,9 @@ namespace Cairn.Migration.Versions;
 internal sealed record TargetVersion(
     string Key, string Id, DateTimeOffset Modified, string ETag, VersionProperties Properties, CopyMark? Mark)
 {
+    /// <summary>The exact date that the migration gave this copy. Null if it is no copy, or the server is older than 0.5.0.</summary>
+    public DateTimeOffset? Planned { get; init; }
+
     /// <summary>Whether the migration wrote the version and no client has changed it. No other version may be changed or deleted.</summary>
     public bool IsUntouchedCopy => Mark?.Properties == Properties.Digest;
 }

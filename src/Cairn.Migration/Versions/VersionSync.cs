@@ -95,6 +95,8 @@ internal sealed class VersionSync(TargetBucket target, VersionPlan plan, RunStat
             throw new InvalidDataException(Conflict);
         }
 
+        // The plan counts among versions of equal date, some of which the source may have deleted since. The copy keeps its place.
+        plan = plan with { Modified = copy.Planned ?? plan.Modified };
         if (copy.Properties.Digest != wanted.Digest && copy.IsUntouchedCopy)
         {
             copy = await UpdateAsync(copy, wanted, cancellationToken);

@@ -32,6 +32,14 @@ public sealed record VersionOrigin(Guid Id, DateTimeOffset Modified)
     /// <summary>Returns the origin's ID in a stored version record, or an empty ID if it has none or cannot be decoded.</summary>
     public static Guid FindId(ReadOnlyMemory<byte> record) => VersionRecordCodec.DecodeListedHead(record.Span).Origin ?? Guid.Empty;
 
+    /// <summary>Returns the date with which a version was handed over, including what is finer than a millisecond.</summary>
+    public static DateTimeOffset ReadDate(ObjectDescription version)
+    {
+        ArgumentNullException.ThrowIfNull(version);
+        long count = version.Birth.Time == version.LastModified ? (long)(version.Birth.Clock & ushort.MaxValue) : 0;
+        return version.LastModified.AddTicks(((count * TimeSpan.TicksPerMillisecond) + ushort.MaxValue) >> CountBits);
+    }
+
     /// <summary>Whether this id and this date are those of a stored version.</summary>
     public bool Describes(VersionId version) => Slot == version;
 

@@ -45,6 +45,12 @@ internal static class ObjectHeaders
             headers[ReplicationHeaders.Status] = "REPLICA";
         }
 
+        if (showsMigrationMark)
+        {
+            headers[ReplicationHeaders.Modified] =
+                VersionOrigin.ReadDate(description).UtcDateTime.ToString("O", CultureInfo.InvariantCulture);
+        }
+
         headers.ContentType = "binary/octet-stream";
         int missing = 0;
         foreach ((string name, string value) in description.Metadata)

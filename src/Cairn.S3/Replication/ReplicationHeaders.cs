@@ -19,8 +19,8 @@ internal static class ReplicationHeaders
 {
     public const string DeleteMarker = "x-minio-source-deletemarker";
     public const string Status = "x-amz-replication-status";
+    public const string Modified = "x-minio-source-mtime";
 
-    private const string Modified = "x-minio-source-mtime";
     private const string ETag = "x-minio-source-etag";
 
     /// <summary>A mark has 50 characters. The limit leaves space for further fields.</summary>

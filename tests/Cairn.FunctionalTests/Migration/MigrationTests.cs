@@ -75,6 +75,29 @@ public sealed partial class MigrationTests(S3Server server, OldStore old)
     }
 
     [Fact]
+    public async Task A_copy_keeps_its_place_when_the_source_deletes_a_version_of_the_same_date()
+    {
+        await PutAsync(Source, "", Versioning, "versioning");
+        Guid[] ids = [Guid.NewGuid(), Guid.NewGuid(), Guid.NewGuid()];
+        foreach ((int index, Guid id) in ids.Index())
+        {
+            RawRequest import = new("PUT", $"/{_bucket}/k")
+            {
+                Query = $"versionId={id}",
+                Headers = [("x-minio-source-replication-request", "true"), ("x-minio-source-mtime", $"2020-01-01T00:00:00.000{index}Z")],
+            };
+            Assert.Equal(200, (await Source.SendAsync(import.WithText($"{index}"))).Status);
+        }
+
+        await ExpectAsync(copied: 3);
+        await DeleteAsync(Source, "k", $"versionId={ids[0]}");
+        await PutAsync(Source, "k", Tags, "tagging");
+        await ExpectAsync(updated: 1, deleted: 1);
+        Assert.Equal("2", await ReadAsync("k"));
+        Assert.Contains("c+d=e", await ReadAsync("k", "tagging"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_later_run_copies_only_what_changed()
     {
         await FillAsync("same", "replaced", "deleted", "tagged");
