@@ -69,7 +69,8 @@ internal sealed class NewerCopies(S3Location source, S3Location target, MirrorRe
 
         TreeEntry? original = await FindAsync(source, name, cancellationToken);
         bool isSame = original is not null
-            && (original.Facts.ProvesSameContent(copy.Facts) || await SourceETag.IsRecordedAsync(target, original, cancellationToken));
+            && (original.Facts.ProvesSameContent(copy.Facts)
+                || await SourceETag.IsRecordedAsync(source, target, original, cancellationToken) == true);
         return !isSame && await HoldsBackAsync(original, copy, cancellationToken);
     }
 

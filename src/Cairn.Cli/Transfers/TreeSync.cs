@@ -226,10 +226,11 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
             return false;
         }
 
-        if (Rule == SyncRule.SourceETag && target is BucketTree bucket)
+        if (Rule == SyncRule.SourceETag && (source, target) is (BucketTree from, BucketTree to))
         {
             return (original.Facts.HasDigest || original.ModifiedAt < copy.ModifiedAt)
-                && await SourceETag.IsRecordedAsync(bucket.Location, original, cancellationToken);
+                && (await SourceETag.IsRecordedAsync(from.Location, to.Location, original, cancellationToken)
+                    ?? await _comparison.HasSameBytesAsync(original, copy, cancellationToken));
         }
 
         try

@@ -107,6 +107,19 @@ public sealed class MirrorHoldTests : IAsyncLifetime
         Assert.Equal("lost=first rewritten=second", await DescribeTargetAsync());
     }
 
+    [Fact]
+    public async Task A_copy_that_a_client_has_replaced_with_its_metadata_does_not_pass_for_the_original()
+    {
+        await PutAsync("old", "edited");
+        await MirrorAsync(holdsBack: false);
+        string mirrored = await DescribeTargetAsync();
+        S3ObjectDescription copy = (await _target.Client.DescribeObjectAsync(Bucket, "edited", Token))!;
+        await _target.Client.PutObjectAsync(
+            Bucket, "edited", new byte[copy.Length], copy.Metadata.ToDictionary(one => $"x-amz-meta-{one.Key}", one => one.Value), Token);
+        await MirrorAsync(holdsBack: false);
+        Assert.Equal(mirrored, await DescribeTargetAsync());
+    }
+
     private async Task<SmallStore> StartAsync()
     {
         _stores.Add(await SmallStore.StartInMemoryAsync());

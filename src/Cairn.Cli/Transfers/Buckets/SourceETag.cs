@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using Cairn.Cli.Remote;
+using Cairn.Client.Copying;
 using Cairn.Client.S3;
 
 namespace Cairn.Cli.Transfers.Buckets;
@@ -42,10 +43,22 @@ internal static class SourceETag
     }
 
     /// <summary>Whether the target's object with the same name was copied from this content.</summary>
-    public static async Task<bool> IsRecordedAsync(S3Location target, TreeEntry original, CancellationToken cancellationToken)
+    /// <returns>Null if only the bytes can tell.</returns>
+    public static async Task<bool?> IsRecordedAsync(
+        S3Location source, S3Location target, TreeEntry original, CancellationToken cancellationToken)
     {
         S3ObjectDescription? copy =
             await target.Client.DescribeObjectAsync(target.Bucket, target.Prefix + original.Name, cancellationToken);
-        return copy?.Metadata.GetValueOrDefault(Name) == original.ETag;
+        if (copy?.Metadata.GetValueOrDefault(Name) != original.ETag)
+        {
+            return false;
+        }
+
+        // A client that replaces the copy may keep its metadata. So parts or encryption must explain why the ETags differ.
+        bool isExplained = copy.HasOpaqueETag
+            || (VersionFacts.CountParts(original.ETag), VersionFacts.CountParts(copy.ETag.Trim('"'))) is not (1, 1)
+            || await source.Client.DescribeObjectAsync(source.Bucket, source.Prefix + original.Name, cancellationToken)
+                is not { HasOpaqueETag: false };
+        return isExplained ? true : null;
     }
 }
