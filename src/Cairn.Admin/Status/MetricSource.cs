@@ -87,7 +87,7 @@ public sealed class MetricSource(
             Requests = requests,
             Space = space,
             Keys = store.GetKeyCoverage(),
-            ExpiryDelay = time.GetUtcNow() - time.GetExpiryTime(),
+            ExpiryDelay = (time as NodeClock)?.ExpiryDelay ?? TimeSpan.Zero,
             ExpiryHeldAt = time.FindExpiryHold(),
             WaitingBytes = store.Jobs.GetWaitingBytes(),
             OverrulingFloor = (time as NodeClock)?.OverrulingFloor,

@@ -152,6 +152,9 @@ public sealed class NodeClock : TimeProvider
         }
     }
 
+    /// <summary>How long expiry is delayed. Until the clock has first been compared, that is the time since the start.</summary>
+    public TimeSpan ExpiryDelay => AwaitsRecord || UnconfirmedLead is null ? Elapsed : GetUtcNow() - GetExpiryTime();
+
     public override long TimestampFrequency => Machine.TimestampFrequency;
 
     public override TimeZoneInfo LocalTimeZone => Machine.LocalTimeZone;

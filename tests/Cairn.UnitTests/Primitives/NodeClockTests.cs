@@ -56,6 +56,20 @@ public sealed class NodeClockTests
         Assert.Equal(TimeSpan.Zero, GetLag(clock));
     });
 
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void A_starting_node_reports_only_the_delay_of_its_start(bool hasOthers, bool needsRecord) => Run(async (world, _) =>
+    {
+        NodeClock clock = new(world.Root.Time, hasOthers, NullLogger.Instance) { NeedsRecord = needsRecord };
+        Assert.Equal(TimeSpan.Zero, clock.ExpiryDelay);
+        await world.DelayAsync(Hour);
+        Assert.Equal(Hour, clock.ExpiryDelay);
+        clock.Compare([world.Root.Time.GetUtcNow()], clock.GetTimestamp());
+        clock.CompareWithRecord(null);
+        Assert.Equal(TimeSpan.Zero, clock.ExpiryDelay);
+    });
+
     private static TimeSpan GetLag(NodeClock clock) => clock.GetUtcNow() - clock.GetExpiryTime();
 
     private static void Run(Func<World, NodeClock, Task> scenario)
