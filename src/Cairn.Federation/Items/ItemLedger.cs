@@ -243,7 +243,7 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
     // Null: the item is none of this site's business, and is neither taken in nor passed on.
     private ISharedItems? SourceOf(string name) =>
         name.StartsWith(ReplicaCatalog.BucketItemPrefix, StringComparison.Ordinal)
-        && !site.Shares(name[ReplicaCatalog.BucketItemPrefix.Length..].Split('@')[0])
+        && !site.Shares(BucketNamesakes.BucketOf(name))
             ? null
             : sources.FirstOrDefault(source => name.StartsWith(source.Prefix, StringComparison.Ordinal));
 

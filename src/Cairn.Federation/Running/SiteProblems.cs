@@ -8,6 +8,8 @@ namespace Cairn.Federation.Running;
 /// <summary>Puts into sentences what is wrong with this site, and with the others as far as it knows. It reads only memory.</summary>
 internal sealed class SiteProblems(RunningSite running)
 {
+    private const string Full = "Its drives are full, so it takes only deletes from the other sites. Free some space, or add drives.";
+
     /// <summary>A site that lacks older changes than this makes the federation degraded.</summary>
     private static readonly TimeSpan MostLag = TimeSpan.FromMinutes(15);
 
@@ -22,7 +24,7 @@ internal sealed class SiteProblems(RunningSite running)
     /// <summary>What the other sites are told as well.</summary>
     public IEnumerable<string> ListShared() =>
     [
-        .. IsFull ? ["Its drives are full, so it takes only deletes from the other sites. Free some space, or add drives."] : (string[])[],
+        .. IsFull ? [Full] : (string[])[],
         .. _site.Store.GetKeyCoverage().Missing,
     ];
 
@@ -39,7 +41,7 @@ internal sealed class SiteProblems(RunningSite running)
             .Select(name => $"Two sites are named {name.Key}. Rename one of them. If one no longer exists, remove it by its ID."),
         .. others.SelectMany(List),
         .. ListLifecycle(others),
-        .. IsFull ? [$"Site {running.Members.Own.Name}: {ListShared().First()}"] : (string[])[],
+        .. IsFull ? [$"Site {running.Members.Own.Name}: {Full}"] : (string[])[],
         .. _site.Store.GetKeyCoverage().Missing,
     ];
 

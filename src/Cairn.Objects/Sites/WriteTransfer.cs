@@ -39,9 +39,8 @@ internal sealed class WriteTransfer(StoreEngine engine, SlotReader reader, ISlot
         {
             ulong own = SavedChunks.SlotOf(new PieceRange(write.Id.Birth, 0, 0, 0)).Birth.Incarnation;
             _saved = await Chunks.ListAsync(cancellationToken);
-            bool isSpare = await reader.Space.HasAsync(staged.Register, 2 * write.Size, cancellationToken);
+            _maySave = await reader.Space.HasAsync(staged.Register, 2 * write.Size, cancellationToken);
             await Chunks.DropAsync([.. _saved.Where(slot => slot.Birth.Incarnation != own)], cancellationToken);
-            _maySave = isSpare;
         }
 
         IEnumerable<PieceRange> missing = ListRanges().Where(range => !_saved.Contains(SavedChunks.SlotOf(range)));
