@@ -165,6 +165,7 @@ prepare_suite() {
     sim)
       export CAIRN_SIM_SEED=${CAIRN_SIM_SEED:-$((RANDOM << 15 | RANDOM))}
       echo "To repeat these seeds, run: CAIRN_SIM_SEED=$CAIRN_SIM_SEED ./test.sh sim"
+      prepare 'build the previous release' eng/release.sh previous
       ;;
   esac
 }

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Cairn.FunctionalTests.Features;
 
-/// <summary>Rotates the master key of both stores and retires the former one. No client or replica may notice that.</summary>
+/// <summary>Rotates the master key of all stores and retires the former one. No client or replica may notice that.</summary>
 internal sealed class KeyRotationFeature : Feature
 {
     public override string[] Covers => ["admin RotateMasterKeys", "job rotate-keys"];
@@ -25,7 +25,7 @@ internal sealed class KeyRotationFeature : Feature
     {
         Run.MasterKeys.AddDefault();
         Run.Log($"rotate to {Run.MasterKeys.Default}");
-        long[] changed = await Task.WhenAll(Run.Stores.Select(RotateAsync));
+        long[] changed = await Task.WhenAll(Run.AllStores.Select(RotateAsync));
 
         // A bucket backup needs the keys that SSE-KMS objects have named.
         if (Run.Find<NamedKeysFeature>() is null)
@@ -33,14 +33,14 @@ internal sealed class KeyRotationFeature : Feature
             Run.MasterKeys.Retire();
         }
 
-        await Home.ExpectAsync(Permit.Nothing);
-        await Far.ExpectAsync(Permit.Nothing);
+        await Run.ExpectNoChangeAsync(Permit.Nothing);
         return changed.Sum() > 0;
     }
 
     private async Task<long> RotateAsync(ModelStore store)
     {
-        await Waiting.UntilAsync(async () => (await store.Admin.GetEncryptionAsync(default)).Nodes[0].Current == Run.MasterKeys.Default
+        await Waiting.UntilAsync(async () => (await store.Admin.GetEncryptionAsync(default)).Nodes
+            .All(node => node.Current == Run.MasterKeys.Default)
             ? null
             : $"{store} does not read its new key.");
         RotationStatus rotation = await store.Admin.RotateMasterKeysAsync(from: null, default);

@@ -36,20 +36,25 @@ internal sealed class LocksFeature : Feature
             return await new ClientWrite(Run, store).SendAsync(this);
         }
 
-        SeenVersion version = Run.Pick(objects);
+        await VersioningFeature.DeleteAsync(Run, store, await ChangeAsync(Run, store, Run.Pick(objects)));
+        return true;
+    }
+
+    /// <summary>Sets or lifts the legal hold of a version, or extends its retention.</summary>
+    public static async Task<SeenVersion> ChangeAsync(FeatureRun run, ModelStore store, SeenVersion version)
+    {
         DateTimeOffset end = new(DateTime.UtcNow.Year + 30, 1, 1, 0, 0, 0, TimeSpan.Zero);
-        (string setting, string document, SeenVersion expected) = Run.Pick(
+        (string setting, string document, SeenVersion expected) = run.Pick(
             ("legal-hold", $"<LegalHold><Status>{(version.IsHeld ? "OFF" : "ON")}</Status></LegalHold>",
                 version with { IsHeld = !version.IsHeld }),
             ("retention", $"<Retention><Mode>COMPLIANCE</Mode><RetainUntilDate>{end:s}Z</RetainUntilDate></Retention>",
                 version with { RetainUntil = end }));
-        Run.Log($"{store}: change the {setting} of {version}");
+        run.Log($"{store}: change the {setting} of {version}");
         S3Request request = new(HttpMethod.Put, FeatureRun.Bucket, version.Key) { Body = Encoding.UTF8.GetBytes(document) };
         Assert.Null(await store.TrySendAsync(request.With(setting, "").With("versionId", version.Listed.Id)));
         await store.ExpectAsync(new Permit { MayAmend = amended => amended == expected, Reread = key => key == version.Key });
         Assert.Equal(expected, store.View.Find(version));
-        await VersioningFeature.DeleteAsync(Run, store, expected);
-        return true;
+        return expected;
     }
 
     private async Task ConfigureAsync(ModelStore store)

@@ -22,7 +22,7 @@ internal sealed class LostShardsFeature : Feature
 
     public override async Task<bool> StepAsync()
     {
-        ModelStore store = Run.PickStore();
+        ModelStore store = Run.PickNode();
         if (store.View.Versions.Any(version => version.IsLost && !version.IsLocked))
         {
             await GiveUpAsync(store);
@@ -67,10 +67,10 @@ internal sealed class LostShardsFeature : Feature
         await HealAsync(store);
         foreach (LostEntry lost in (await store.Admin.ListLostAsync("", default)).Versions.Where(lost => !lost.IsLocked))
         {
-            await store.Admin.GiveUpLostAsync(lost.Id, isForced: false, default);
+            await store.Admin.GiveUpLostAsync(lost.Id, isForced: store != Far && Run.Twin is not null, default);
         }
 
-        await store.ExpectAsync(new Permit { MayRemove = removed => removed.IsLost });
+        await store.ExpectAsync(new Permit { MayRemove = removed => removed.IsLost, Origin = ChangeOrigin.Loss });
         Assert.DoesNotContain(store.View.Versions, version => version.IsLost && !version.IsLocked);
     }
 }

@@ -80,6 +80,7 @@ internal sealed class StoreBackupFeature : Feature
         // Where the newest version of a key could not be saved, an earlier one takes its place.
         Home.View = point.View with { Versions = Array.FindAll(point.View.Versions, version => !version.IsLost) };
         Difference difference = await Home.ExpectAsync(new Permit { MayAdd = added => damaged.Contains(added.Key) });
+        Home.SiteChanges.Restore(Home.View);
         point.RewindOutbox(point.Step, difference.After, Far.View);
         point.Rewinds.ForEach(rewind => rewind());
     }

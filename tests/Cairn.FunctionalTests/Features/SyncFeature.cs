@@ -9,7 +9,7 @@ internal sealed class SyncFeature : Feature
 
     public override async Task<bool> StepAsync()
     {
-        ModelStore source = Run.PickStore();
+        ModelStore source = Run.Pick(Home, Home, Far);
         ModelStore target = Run.GetOther(source);
         bool deletes = Run.Chance(50);
         bool comparesContent = Run.Chance(50);

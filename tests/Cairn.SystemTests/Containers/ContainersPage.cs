@@ -39,7 +39,7 @@ internal static class ContainersPage
     /// <summary>Adds the previous release to an image, with the runtime that its build lacks.</summary>
     public static Task AddPreviousReleaseAsync(DockerEngine engine, string image)
     {
-        string release = RollingUpdateTests.FindRelease(RollingUpdateTests.Releases[^1].Commit);
+        string release = RepositoryFolder.FindRelease(RollingUpdateTests.Releases[^1].Commit);
         return engine.CallAsync(
             """
             mkdir -p previous/{opt/dotnet,usr/bin}

@@ -11,6 +11,16 @@ internal static class RepositoryFolder
     public static string Source(params string[] parts) =>
         Path.Combine([Root, "tests", "Cairn.SystemTests", .. parts]);
 
+    /// <summary>Returns the program of a released commit.</summary>
+    public static string FindRelease(string commit)
+    {
+        string program = Environment.GetEnvironmentVariable($"CAIRN_RELEASE_{commit}")
+            ?? Path.Combine(Artifacts, "releases", commit, "cairn");
+        return File.Exists(program)
+            ? Path.GetFullPath(program)
+            : throw new FileNotFoundException($"{program} is missing: run eng/release.sh {commit}.");
+    }
+
     private static string FindRoot()
     {
         for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)

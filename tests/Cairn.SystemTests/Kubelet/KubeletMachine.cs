@@ -41,7 +41,7 @@ internal sealed class KubeletMachine : IAsyncDisposable
         using ScratchFolder scratch = new();
         string images = scratch.Combine("images.tar");
         string previous =
-            Path.GetDirectoryName(RollingUpdateTests.FindRelease(RollingUpdateTests.Releases[^1].Commit))!;
+            Path.GetDirectoryName(RepositoryFolder.FindRelease(RollingUpdateTests.Releases[^1].Commit))!;
         string dotnet = Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../..");
         await Script("kubelet-images.sh").CallAsync(archive, previous, dotnet, images);
         Process script = Script("kubelet.sh").Start([images]);

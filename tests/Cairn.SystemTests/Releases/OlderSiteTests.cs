@@ -221,7 +221,7 @@ public sealed class OlderSiteTests
     private Task<ProcessNode> StartReleaseAsync(List<string> command, string commit, string name, int sitePort)
     {
         int port = FreePorts.Pick();
-        command.Add(RollingUpdateTests.FindRelease(commit));
+        command.Add(RepositoryFolder.FindRelease(commit));
         command.AddRange(
             "server", "--address", $"127.0.0.1:{port}", "--console-address", "off", "--tables", "off", "data");
         return ProcessNode.StartNewAsync(

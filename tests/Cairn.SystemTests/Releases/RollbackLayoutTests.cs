@@ -11,7 +11,7 @@ public sealed class RollbackLayoutTests
     [InlineData(4)]
     public async Task Layout_change_after_a_rollback_survives_the_second_upgrade(int drives)
     {
-        string released = RollingUpdateTests.FindRelease("efb9a809");
+        string released = RepositoryFolder.FindRelease("efb9a809");
         await using DevProcess dev = await DevProcess.StartAsync(nodes: 1, drives, released);
         StoredObjects objects = new(dev.Endpoints[0]);
         await objects.CreateBucketAsync();

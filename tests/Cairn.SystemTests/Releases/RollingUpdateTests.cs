@@ -38,7 +38,7 @@ public sealed class RollingUpdateTests
 
     internal static async Task UpdateAndRollBackAsync(string release, string listedVersion)
     {
-        string released = FindRelease(release);
+        string released = RepositoryFolder.FindRelease(release);
         string version = CairnExecutable.ReadVersion(released);
         Assert.StartsWith(listedVersion, version, StringComparison.Ordinal);
         await using DevProcess dev = await DevProcess.StartAsync(Nodes, drives: 1, released);
@@ -79,7 +79,7 @@ public sealed class RollingUpdateTests
     [Fact]
     public async Task Users_of_a_release_go_on_while_its_nodes_are_updated_and_one_goes_back()
     {
-        string released = FindRelease("905bd7b0");
+        string released = RepositoryFolder.FindRelease("905bd7b0");
         using var scratch = new ScratchFolder();
         string secret = scratch.Combine("secret");
         await File.WriteAllTextAsync(secret, "the secret of alice");
@@ -98,14 +98,6 @@ public sealed class RollingUpdateTests
         Measured.Write($"905bd7b0 to this build, and one node back, in {load.Now.TotalSeconds:F0} s: {load.Everything()}");
         load.Everything().AssertNoFailure();
         Assert.Equal(0, await dev.StopAsync());
-    }
-
-    internal static string FindRelease(string commit)
-    {
-        string program = Environment.GetEnvironmentVariable($"CAIRN_RELEASE_{commit}")
-            ?? Path.Combine(RepositoryFolder.Artifacts, "releases", commit, "cairn");
-        Assert.True(File.Exists(program), $"{program} is missing: run eng/release.sh {commit}.");
-        return Path.GetFullPath(program);
     }
 
     private static async Task<ClusterStatus> StatusAsync(DevProcess dev) => JsonSerializer.Deserialize(

@@ -30,7 +30,7 @@ public sealed class ShardRollbackTests : IAsyncDisposable
     [Fact]
     public async Task A_store_is_upgraded_rolled_back_written_and_upgraded_again()
     {
-        string released = RollingUpdateTests.FindRelease("efb9a809");
+        string released = RepositoryFolder.FindRelease("efb9a809");
         await StartAsync(released);
         await _objects.CreateBucketAsync();
         await _objects.WriteAsync("released", 1);

@@ -22,7 +22,7 @@ public sealed class UnsupportedReleaseTests : IAsyncDisposable
     [MemberData(nameof(OlderReleases))]
     public async Task New_node_refuses_without_changing_its_drives_until_all_nodes_have_stopped(string release)
     {
-        string old = RollingUpdateTests.FindRelease(release);
+        string old = RepositoryFolder.FindRelease(release);
         ProcessNode[] nodes = await StartClusterAsync(old);
         StoredObjects objects = new(nodes[0]);
         await objects.CreateBucketAsync();
@@ -53,7 +53,7 @@ public sealed class UnsupportedReleaseTests : IAsyncDisposable
     [Fact]
     public async Task Older_node_that_appears_later_stops_a_waiting_node_but_not_a_majority()
     {
-        string old = RollingUpdateTests.FindRelease("3b1aacda");
+        string old = RepositoryFolder.FindRelease("3b1aacda");
         ProcessNode[] nodes = await StartClusterAsync(old);
         StoredObjects objects = new(nodes[0]);
         await objects.CreateBucketAsync();
@@ -83,7 +83,7 @@ public sealed class UnsupportedReleaseTests : IAsyncDisposable
     [Fact]
     public async Task Object_ACLs_wait_for_every_node_and_keep_the_release_out()
     {
-        string old = RollingUpdateTests.FindRelease("acf2481");
+        string old = RepositoryFolder.FindRelease("acf2481");
         ProcessNode[] nodes = await StartClusterAsync(old);
         using AmazonS3Client client = S3Clients.Create(TestEndpoint.Of(nodes[0]));
         await client.PutBucketAsync("lists");

@@ -28,5 +28,7 @@ internal sealed record BucketView(SeenVersion[] Versions)
 
     public SeenVersion? Find(SeenVersion version) => Array.Find(Versions, other => other.Listed == version.Listed);
 
+    public string DescribeSettings() => $"{(Versioning, HasObjectLock, HasDefaultRetention, IsFull)}";
+
     public override string ToString() => $"[{string.Join(", ", Versions.AsEnumerable())}] {Versioning}";
 }

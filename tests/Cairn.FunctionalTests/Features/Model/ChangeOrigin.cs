@@ -8,4 +8,10 @@ internal enum ChangeOrigin
     Migration,
     Lifecycle,
     Replication,
+
+    /// <summary>The other site.</summary>
+    Site,
+
+    /// <summary>The operator has given up a lost version.</summary>
+    Loss,
 }

@@ -30,7 +30,7 @@ internal sealed class Difference(BucketView before, BucketView after)
         {
             bool isReplaced = permit.MayReplace && removed.IsNull && before.Versioning != BucketView.Enabled
                 && Added.Any(added => added.IsNull && added.Key == removed.Key);
-            Assert.False(removed.IsLocked, $"{store}: {removed} is gone in spite of its lock.");
+            Assert.False(removed.IsLocked && !permit.MayUnlock(removed), $"{store}: {removed} is gone in spite of its lock.");
             Assert.True(isReplaced || permit.MayRemove(removed), $"{store}: {removed} is gone, but nobody has deleted it.");
         }
 

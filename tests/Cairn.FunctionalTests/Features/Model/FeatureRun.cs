@@ -40,7 +40,13 @@ internal sealed class FeatureRun : IAsyncDisposable
 
     public ModelStore Far { get; }
 
+    /// <summary>The other site of the home store, if that is a site.</summary>
+    public ModelStore? Twin { get; set; }
+
+    /// <summary>The two stores that replicate, migrate and sync with each other.</summary>
     public ModelStore[] Stores => [Home, Far];
+
+    public ModelStore[] AllStores => Twin is null ? Stores : [.. Stores, Twin];
 
     public Contents Contents { get; } = new();
 
@@ -55,7 +61,10 @@ internal sealed class FeatureRun : IAsyncDisposable
 
     public T Pick<T>(params T[] choices) => choices[_random.Next(choices.Length)];
 
-    public ModelStore PickStore() => Chance(70) ? Home : Far;
+    public ModelStore PickStore() => Twin is not null && Chance(30) ? Twin : Chance(70) ? Home : Far;
+
+    /// <summary>Picks a store whose clock, drives and jobs the test can reach.</summary>
+    public ModelStore PickNode() => PickStore() is { Kind: StoreKind.Node } store ? store : Home;
 
     public ModelStore GetOther(ModelStore store) => store == Home ? Far : Home;
 
@@ -101,13 +110,15 @@ internal sealed class FeatureRun : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await Task.WhenAll(Stores.Select(store => store.DisposeAsync().AsTask()));
+        await Task.WhenAll(AllStores.Concat<IAsyncDisposable>(Features).Select(part => part.DisposeAsync().AsTask()));
         Directory.Delete(Folder, recursive: true);
     }
 
-    private async Task ExpectNoChangeAsync(Permit nothing)
+    public async Task ExpectNoChangeAsync(Permit nothing)
     {
-        await Home.ExpectAsync(nothing);
-        await Far.ExpectAsync(nothing);
+        foreach (ModelStore store in AllStores)
+        {
+            await store.ExpectAsync(nothing);
+        }
     }
 }

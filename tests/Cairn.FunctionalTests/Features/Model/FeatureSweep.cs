@@ -47,7 +47,7 @@ internal sealed class FeatureSweep
     {
         FeatureRun run = new(seed);
         Exception? failure = await Record.ExceptionAsync(() => run.RunAsync().WaitAsync(SeedLimit));
-        string history = $"{run.Describe()}\nhome {run.Home.View}\nfar {run.Far.View}";
+        string history = string.Join('\n', run.AllStores.Select(store => $"{store} {store.View}").Prepend(run.Describe()));
         Exception? unclean = await Record.ExceptionAsync(() => run.DisposeAsync().AsTask().WaitAsync(SeedLimit));
         if ((failure ?? unclean) is { } cause)
         {

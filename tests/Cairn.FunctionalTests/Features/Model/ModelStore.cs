@@ -2,6 +2,7 @@ using System.Text;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
 using Cairn.FunctionalTests.Damage;
+using Cairn.FunctionalTests.Features.Sites;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Recovery;
 using Cairn.Server.Composition;
@@ -12,29 +13,43 @@ using Xunit;
 
 namespace Cairn.FunctionalTests.Features.Model;
 
-/// <summary>The node of <c>cairn server</c> in the test's process, and what the model knows of its bucket.</summary>
+/// <summary>A store that runs as <c>cairn server</c> does, and what the model knows of its bucket.</summary>
 internal sealed class ModelStore : IAsyncDisposable
 {
     public const string ProbeBucket = "probes";
 
+    private static readonly TimeSpan SiteHeartbeat = TimeSpan.FromMilliseconds(250);
+
     private readonly FeatureRun _run;
     private readonly string _name;
-    private Node? _node;
+    private readonly int _firstPort;
+    private IAsyncDisposable[] _nodes = [];
     private int _machine;
     private int _probes;
 
-    public ModelStore(FeatureRun run, string name)
+    public ModelStore(FeatureRun run, string name, StoreKind kind = StoreKind.Node)
     {
         _run = run;
         _name = name;
-        Address = new Uri($"http://127.0.0.1:{FreePorts.Pick()}");
+        Kind = kind;
+        _firstPort = FreePorts.Pick(2 * NodeCount);
+        Address = new Uri($"http://127.0.0.1:{_firstPort}");
         Root = new S3ClientOptions { Endpoint = Address, AccessKey = S3Server.AccessKey, SecretKey = S3Server.SecretKey, Time = Clock };
         Owner = Root;
         Inbound = new Relay(Address);
         Connect(Root);
     }
 
+    public StoreKind Kind { get; }
+
+    /// <summary>The address of the first node.</summary>
     public Uri Address { get; }
+
+    /// <summary>The port at which the first node listens for other sites.</summary>
+    public int SitePort => _firstPort + NodeCount;
+
+    /// <summary>Further settings of the nodes.</summary>
+    public Dictionary<string, string> Variables { get; } = [];
 
     /// <summary>The address to which the other store replicates.</summary>
     public Relay Inbound { get; }
@@ -49,7 +64,7 @@ internal sealed class ModelStore : IAsyncDisposable
 
     public ShiftedClock Clock { get; } = new();
 
-    public Node Node => _node!;
+    public Node Node => (Node)_nodes[0];
 
     public S3ClientOptions Root { get; }
 
@@ -65,6 +80,10 @@ internal sealed class ModelStore : IAsyncDisposable
 
     public Outbox Outbox { get; } = new();
 
+    public SiteChanges SiteChanges { get; } = new();
+
+    private int NodeCount => Kind == StoreKind.Cluster ? 3 : 1;
+
     public async Task CreateAsync()
     {
         await StartAsync();
@@ -74,36 +93,16 @@ internal sealed class ModelStore : IAsyncDisposable
 
     public async Task StartAsync(Func<ServerModel, ServerModel>? change = null)
     {
+        DriveCount = Math.Max(DriveCount, NodeCount);
         Array.ForEach(Drives, drive => Directory.CreateDirectory(drive));
-        Dictionary<string, string> variables = new()
-        {
-            ["STATE_DIRECTORY"] = Path.Combine(Folder, "state"),
-            ["CAIRN_ADDRESS"] = Address.Authority,
-            ["CAIRN_CONSOLE_ADDRESS"] = "off",
-            ["CAIRN_ROOT_USER"] = Root.AccessKey,
-            ["CAIRN_ROOT_PASSWORD"] = Root.SecretKey,
-            ["CAIRN_MASTER_KEY_FILE"] = _run.MasterKeys.Path,
-            ["CAIRN_PLAIN_CUSTOMER_KEYS"] = "on",
-        };
-        var options = ServerOptions.Read(Drives, _ => null, variables.GetValueOrDefault, variables.Keys);
-        Assert.Empty(ServerOptionsValidator.Validate(options, out ServerModel? model));
-        model = model! with
-        {
-            MachineTime = Clock,
-            SchedulesLifecycle = false,
-            Tables = Tables,
-            S3 = model.S3 with { TablesBucket = SmallStore.TablesBucket, LifecycleDay = LifecycleFeature.Day },
-        };
-        _node = await Node.StartAsync(change?.Invoke(model) ?? model, model.RootCredential!, _run.NodeLog, default);
+        _nodes = await Task.WhenAll(Enumerable.Range(0, NodeCount).Select(node => Task.Run(() => StartNodeAsync(node, change))));
+        using HttpClient http = new(new SocketsHttpHandler { UseProxy = false });
+        await Waiting.UntilAsync(async () => Kind == StoreKind.Node
+            ? null
+            : (await Record.ExceptionAsync(() => http.GetStringAsync(new Uri(Address, "minio/health/cluster"))))?.Message);
     }
 
-    public async Task StopAsync()
-    {
-        if (Interlocked.Exchange(ref _node, null) is { } node)
-        {
-            await node.DisposeAsync();
-        }
-    }
+    public Task StopAsync() => Task.WhenAll(Interlocked.Exchange(ref _nodes, []).Select(node => node.DisposeAsync().AsTask()));
 
     /// <summary>Gives the stopped node empty drives and an empty state folder.</summary>
     public void ReplaceMachine() => _machine++;
@@ -128,6 +127,7 @@ internal sealed class ModelStore : IAsyncDisposable
 
         difference.Check(_name, permit);
         Outbox.Note(difference, permit.Origin);
+        SiteChanges.Note(difference, permit.Origin);
         return difference;
     }
 
@@ -176,4 +176,42 @@ internal sealed class ModelStore : IAsyncDisposable
     }
 
     public override string ToString() => _name;
+
+    private async Task<IAsyncDisposable> StartNodeAsync(int node, Func<ServerModel, ServerModel>? change)
+    {
+        Dictionary<string, string> variables = new(Variables)
+        {
+            ["STATE_DIRECTORY"] = Path.Combine(Folder, $"state{node}"),
+            ["CAIRN_ADDRESS"] = $"127.0.0.1:{_firstPort + node}",
+            ["CAIRN_CONSOLE_ADDRESS"] = "off",
+            ["CAIRN_ROOT_USER"] = Root.AccessKey,
+            ["CAIRN_ROOT_PASSWORD"] = Root.SecretKey,
+            ["CAIRN_MASTER_KEY_FILE"] = _run.MasterKeys.Path,
+            ["CAIRN_PLAIN_CUSTOMER_KEYS"] = "on",
+        };
+        if (variables.ContainsKey("CAIRN_SITE"))
+        {
+            variables["CAIRN_SITE_PORT"] = $"{SitePort + node}";
+        }
+
+        if (Kind == StoreKind.Released)
+        {
+            return ReleasedNode.Start(Drives, variables);
+        }
+
+        string[] drives = Kind == StoreKind.Node ? Drives : [.. Drives.Select((path, owner) => $"http://127.0.0.1:{_firstPort + owner}{path}")];
+        var options = ServerOptions.Read(drives, _ => null, variables.GetValueOrDefault, variables.Keys);
+        Assert.Empty(ServerOptionsValidator.Validate(options, out ServerModel? model));
+        model = model! with
+        {
+            MachineTime = Clock,
+            SchedulesLifecycle = false,
+            Tables = Tables,
+            S3 = model.S3 with { TablesBucket = SmallStore.TablesBucket, LifecycleDay = LifecycleFeature.Day },
+            Site = model.Site is { } site
+                ? site with { Options = site.Options with { Heartbeat = SiteHeartbeat, LocalBuckets = [SmallStore.TablesBucket] } }
+                : null,
+        };
+        return await Node.StartAsync(change?.Invoke(model) ?? model, model.RootCredential!, _run.NodeLog, default);
+    }
 }

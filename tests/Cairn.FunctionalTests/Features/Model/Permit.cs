@@ -7,8 +7,10 @@ internal sealed record Permit
 
     public Func<SeenVersion, bool> MayAdd { get; init; } = _ => false;
 
-    /// <summary>No permit covers a locked version.</summary>
+    /// <summary>A locked version also needs <see cref="MayUnlock"/>.</summary>
     public Func<SeenVersion, bool> MayRemove { get; init; } = _ => false;
+
+    public Func<SeenVersion, bool> MayUnlock { get; init; } = _ => false;
 
     /// <summary>Covers tags and locks. It receives the new state of the version.</summary>
     public Func<SeenVersion, bool> MayAmend { get; init; } = _ => false;

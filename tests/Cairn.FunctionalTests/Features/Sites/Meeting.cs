@@ -1,0 +1,206 @@
+using Cairn.Client.Admin;
+using Cairn.Client.Admin.Sites;
+using Cairn.Client.S3;
+using Cairn.FunctionalTests.Damage;
+using Cairn.FunctionalTests.Features.Model;
+using Xunit;
+
+namespace Cairn.FunctionalTests.Features.Sites;
+
+/// <summary>Two sites that can reach each other again: waits until they have caught up, and checks what that has done.</summary>
+/// <param name="run">The seed.</param>
+/// <param name="travels">Whether the federation's filter lets a version pass.</param>
+internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
+{
+    private readonly ModelStore[] _sites = [run.Home, run.Twin!];
+    private readonly BucketView[] _before = [run.Home.View, run.Twin!.View];
+
+    private bool HasOlderSite => _sites[1].Kind == StoreKind.Released;
+
+    /// <summary>Waits for what the status promises. Where it can promise nothing, waits until the sites agree.</summary>
+    public async Task AwaitAsync()
+    {
+        bool hasLost = _before.Any(view => view.Versions.Any(version => version.IsLost));
+
+        // What one site has merged can change the other one again.
+        for (int round = 0; round < 2; round++)
+        {
+            await Task.WhenAll(_sites.Select(site => HasOlderSite || hasLost ? AwaitProbeAsync(site) : AwaitCompleteAsync(site)));
+        }
+
+        if (HasOlderSite || hasLost)
+        {
+            await Waiting.UntilAsync(async () =>
+            {
+                await KeepClashesAsync();
+                try
+                {
+                    return FindDisagreement(await Task.WhenAll(_sites.Select(site =>
+                        new BucketReader(run, site, FeatureRun.Bucket).ReadAsync(site.View, Permit.Nothing))));
+                }
+                catch (S3Exception changing) when (changing.Code is "NoSuchVersion" or "NoSuchKey" or "NoSuchBucket" or "MethodNotAllowed")
+                {
+                    return changing.Message;
+                }
+            });
+        }
+    }
+
+    public async Task CheckAsync()
+    {
+        Difference[] differences = [await _sites[0].ExpectAsync(CreatePermit(0)), await _sites[1].ExpectAsync(CreatePermit(1))];
+        string? disagreement = FindDisagreement([_sites[0].View, _sites[1].View]);
+        Assert.True(disagreement is null, $"The sites have caught up, but {disagreement}");
+        for (int site = 0; site < _sites.Length; site++)
+        {
+            CheckOwnChanges(site);
+            foreach (SeenVersion loser in differences[site].Removed.Where(removed => NeedsConflictLog(site, removed)))
+            {
+                Assert.True(await IsLoggedAsync(loser), $"{_sites[site]}: {loser} is neither a version nor in a conflict log.");
+            }
+        }
+
+        Array.ForEach(_sites, site => site.SiteChanges.Clear());
+    }
+
+    private static SeenVersion? FindNull(BucketView view, string key) => Array.Find(view[key], version => version.IsNull);
+
+    private Task AwaitCompleteAsync(ModelStore site)
+    {
+        DateTimeOffset start = DateTimeOffset.UtcNow;
+        return Waiting.UntilAsync(async () =>
+        {
+            await KeepClashesAsync();
+            IReadOnlyList<DestinationReport> others = (await site.Admin.GetReplicationAsync(default)).Destinations;
+            return others.Count > 0 && others.All(other => other.CompleteUntil > start)
+                ? null
+                : await DescribeAsync(site, $"is not complete: {string.Join(", ", others)}");
+        });
+    }
+
+    private async Task AwaitProbeAsync(ModelStore site)
+    {
+        string key = $"site-{Guid.NewGuid()}";
+        using S3Client writer = new(_sites.Single(other => other != site).Root), reader = new(site.Root);
+        await Waiting.UntilAsync(async () => (await Record.ExceptionAsync(
+            () => writer.PutObjectAsync(ModelStore.ProbeBucket, key, ReadOnlyMemory<byte>.Empty, default)))?.Message);
+        await Waiting.UntilAsync(async () => await reader.DescribeObjectAsync(ModelStore.ProbeBucket, key, default) is null
+            ? await DescribeAsync(site, "does not receive a write")
+            : null);
+    }
+
+    private static async Task<string> DescribeAsync(ModelStore site, string obstacle) =>
+        $"{site} {obstacle}. {string.Join(' ', (await site.Admin.GetFederationAsync(default)).Problems)}";
+
+    /// <summary>Only a bucket that was created again may need the operator's choice.</summary>
+    private async Task KeepClashesAsync()
+    {
+        if ((await run.Home.Admin.GetFederationAsync(default)).Clashes is [_, ..] clashes)
+        {
+            Assert.True(
+                run.Find<RecreatedBucketsFeature>() is not null && clashes is [$"bucket/{FeatureRun.Bucket}"],
+                $"The sites clash on {string.Join(", ", clashes)}.");
+            run.Log("home: keep the bucket's settings");
+
+            // The other task of this round may have ended the clash.
+            Assert.True(await Record.ExceptionAsync(() => run.Home.Admin.KeepSiteNamesAsync(clashes, default)) is null or AdminException);
+        }
+    }
+
+    private Permit CreatePermit(int site)
+    {
+        (SiteChanges own, SiteChanges other) = (_sites[site].SiteChanges, _sites[1 - site].SiteChanges);
+        (BucketView here, BucketView there) = (_before[site], _before[1 - site]);
+        return new Permit
+        {
+            Origin = ChangeOrigin.Site,
+            MayAdd = added => there.Find(added) is { } original && (travels(original) || other.Relocked.Contains(added.Listed))
+                && added.Write == original.Write && added.Encryption == original.Encryption
+                && (!own.Deleted.Contains(added.Listed) || other.Relocked.Contains(added.Listed) || other.IsRestored && added.IsLocked),
+            MayRemove = removed => other.Removed.Contains(removed.Listed) || (removed.IsNull && FindNull(there, removed.Key) is not null),
+
+            // The other site can lift a lock that it has seen. The previous release also deletes in spite of one that it has not.
+            MayUnlock = removed => HasOlderSite || !own.Relocked.Contains(removed.Listed),
+            MayAmend = amended => there.Find(amended) is { } theirs && here.Find(amended) is { } ours
+                && (amended.Tags == ours.Tags || (amended.Tags == theirs.Tags && MayHaveSent(other.Retagged, amended)))
+                && (amended.IsHeld == ours.IsHeld || (amended.IsHeld == theirs.IsHeld && MayHaveSent(other.Relocked, amended)))
+                && (amended.RetainUntil == ours.RetainUntil || amended.RetainUntil == theirs.RetainUntil),
+            MayReplace = false,
+            MayChangeSettings = true,
+        };
+
+        bool MayHaveSent(HashSet<S3ListedVersion> changed, SeenVersion version) =>
+            changed.Contains(version.Listed) || own.IsRestored || other.IsRestored || own.Written.Contains(version.Listed);
+    }
+
+    /// <summary>The conflict log counts as survival only for a version that has met a concurrent write, or an older site's delete.</summary>
+    private bool NeedsConflictLog(int site, SeenVersion removed) => removed is { IsMarker: false, IsLost: false }
+        && (!_sites[1 - site].SiteChanges.Removed.Contains(removed.Listed)
+            || (site == 0 && removed.IsLocked && _sites[0].SiteChanges.Relocked.Contains(removed.Listed)));
+
+    private async Task<bool> IsLoggedAsync(SeenVersion loser)
+    {
+        foreach (ModelStore site in _sites)
+        {
+            using AdminClient owner = new(site.Owner);
+            foreach (ConflictReport entry in (await owner.ListConflictsAsync(FeatureRun.Bucket, "", default)).Conflicts
+                .Where(entry => entry.Key == loser.Key && entry.Kept.Etag == loser.Listed.ETag.Trim('"')))
+            {
+                if (loser.Encryption == SeenVersion.CustomerKey)
+                {
+                    return true;
+                }
+
+                using MemoryStream content = new();
+                await owner.ReadConflictAsync(entry.Bucket, entry.Key, entry.Kept.Id, content, default);
+                return content.ToArray().SequenceEqual(run.Contents[loser.Write!.Value]);
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>A change that the other site has not contradicted stands.</summary>
+    private void CheckOwnChanges(int site)
+    {
+        (SiteChanges own, SiteChanges other) = (_sites[site].SiteChanges, _sites[1 - site].SiteChanges);
+        BucketView after = _sites[site].View;
+        foreach (SeenVersion old in _before[site].Versions.Where(old => !other.IsRestored))
+        {
+            SeenVersion? now = after.Find(old);
+            bool keepsTags = own.Retagged.Contains(old.Listed) && !other.Retagged.Contains(old.Listed);
+            bool keepsHold = own.Relocked.Contains(old.Listed) && !other.Relocked.Contains(old.Listed);
+            Assert.True(
+                now is null || ((!keepsTags || now.Tags == old.Tags) && (!keepsHold || now.IsHeld == old.IsHeld)),
+                $"{_sites[site]}: the change to {old} is undone.");
+        }
+
+        foreach ((S3ListedVersion marker, S3ListedVersion expired) in own.Expiries)
+        {
+            S3ListedVersion[] history = [.. after[marker.Key].Select(version => version.Listed)];
+            (int above, int below) = (Array.IndexOf(history, marker), Array.IndexOf(history, expired));
+            Assert.True(
+                above < 0 || below < 0 || history[above..below].All(between => between.IsDeleteMarker),
+                $"{_sites[site]}: lifecycle hides a write of {marker.Key} that it has not judged.");
+        }
+    }
+
+    private string? FindDisagreement(BucketView[] views)
+    {
+        if (views[0] with { Versions = [] } != views[1] with { Versions = [] })
+        {
+            return $"the settings differ: {views[0].DescribeSettings()} and {views[1].DescribeSettings()}.";
+        }
+
+        SeenVersion[][] shared = [.. views.Select(view => view.Versions.Where(IsShared).Select(one => one with { Arrival = 0 }).ToArray())];
+        return shared[0].SequenceEqual(shared[1]) ? null : $"they hold {new BucketView(shared[0])} and {new BucketView(shared[1])}.";
+
+        // A null version that cannot travel leaves its predecessor at the other site.
+        bool IsShared(SeenVersion version) => version.IsNull
+            ? views.Concat(_before).All(view => FindNull(view, version.Key) is not { } held || CanTravel(held))
+            : CanTravel(version);
+
+        bool CanTravel(SeenVersion version) =>
+            travels(version) && (!version.IsLost || views.Any(view => view.Find(version) is { IsLost: false }));
+    }
+}
