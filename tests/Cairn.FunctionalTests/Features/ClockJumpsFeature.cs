@@ -22,10 +22,10 @@ internal sealed class ClockJumpsFeature : Feature
 
     public override async Task<bool> StepAsync()
     {
-        // A site of the previous release delays a write until its date has come.
-        int direction = Run.Twin?.Kind == StoreKind.Released ? -1 : Run.Pick(1, -1);
-        TimeSpan shift = Run.Pick(TimeSpan.FromMinutes(10), TimeSpan.FromDays(365)) * direction;
-        await WriteAsync(Run, Run.PickNode(), shift, Run.Pick(1, 2));
+        // A site of the previous release delays a write that is dated ahead, and shows another date for one that is dated back.
+        ModelStore store = Run.Twin?.Kind == StoreKind.Released ? Far : Run.PickNode();
+        TimeSpan shift = Run.Pick(TimeSpan.FromMinutes(10), TimeSpan.FromDays(365)) * Run.Pick(1, -1);
+        await WriteAsync(Run, store, shift, Run.Pick(1, 2));
         return true;
     }
 }

@@ -14,6 +14,9 @@ internal sealed class FeatureRun : IAsyncDisposable
 
     private const int MaxShownWarnings = 15;
 
+    /// <summary>The features that every seed has.</summary>
+    private static readonly string[] Required = ["Objects", .. (Environment.GetEnvironmentVariable("CAIRN_FEATURES") ?? "").Split(',')];
+
     private readonly Random _random;
     private readonly ConcurrentQueue<string> _history = [];
 
@@ -21,7 +24,7 @@ internal sealed class FeatureRun : IAsyncDisposable
     {
         _random = new Random((int)(seed % int.MaxValue));
         int percent = Pick(20, 35, 50);
-        Features = [.. Feature.CreateAll().Where(feature => feature is ObjectsFeature || Chance(percent))];
+        Features = [.. Feature.CreateAll().Where(feature => Chance(percent) || Required.Contains(feature.Name))];
         Array.ForEach(Features, feature => feature.Run = this);
         MasterKeys = new MasterKeyList(Path.Combine(Folder, "master-keys"));
         Home = new ModelStore(this, "home");

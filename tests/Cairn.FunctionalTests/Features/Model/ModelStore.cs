@@ -18,6 +18,9 @@ internal sealed class ModelStore : IAsyncDisposable
 {
     public const string ProbeBucket = "probes";
 
+    /// <summary>The ports for S3, for other sites, and for other nodes.</summary>
+    private const int PortsPerNode = 3;
+
     private static readonly TimeSpan SiteHeartbeat = TimeSpan.FromMilliseconds(250);
 
     private readonly FeatureRun _run;
@@ -32,7 +35,7 @@ internal sealed class ModelStore : IAsyncDisposable
         _run = run;
         _name = name;
         Kind = kind;
-        _firstPort = FreePorts.Pick(2 * NodeCount);
+        _firstPort = FreePorts.Pick(PortsPerNode * NodeCount);
         Address = new Uri($"http://127.0.0.1:{_firstPort}");
         Root = new S3ClientOptions { Endpoint = Address, AccessKey = S3Server.AccessKey, SecretKey = S3Server.SecretKey, Time = Clock };
         Owner = Root;
@@ -46,7 +49,7 @@ internal sealed class ModelStore : IAsyncDisposable
     public Uri Address { get; }
 
     /// <summary>The port at which the first node listens for other sites.</summary>
-    public int SitePort => _firstPort + NodeCount;
+    public int SitePort => _firstPort + 1;
 
     /// <summary>Further settings of the nodes.</summary>
     public Dictionary<string, string> Variables { get; } = [];
@@ -182,16 +185,17 @@ internal sealed class ModelStore : IAsyncDisposable
         Dictionary<string, string> variables = new(Variables)
         {
             ["STATE_DIRECTORY"] = Path.Combine(Folder, $"state{node}"),
-            ["CAIRN_ADDRESS"] = $"127.0.0.1:{_firstPort + node}",
+            ["CAIRN_ADDRESS"] = $"127.0.0.1:{_firstPort + (node * PortsPerNode)}",
             ["CAIRN_CONSOLE_ADDRESS"] = "off",
             ["CAIRN_ROOT_USER"] = Root.AccessKey,
             ["CAIRN_ROOT_PASSWORD"] = Root.SecretKey,
             ["CAIRN_MASTER_KEY_FILE"] = _run.MasterKeys.Path,
+            ["CAIRN_CLUSTER_SECRET"] = "cluster-secret-0123456789",
             ["CAIRN_PLAIN_CUSTOMER_KEYS"] = "on",
         };
         if (variables.ContainsKey("CAIRN_SITE"))
         {
-            variables["CAIRN_SITE_PORT"] = $"{SitePort + node}";
+            variables["CAIRN_SITE_PORT"] = $"{SitePort + (node * PortsPerNode)}";
         }
 
         if (Kind == StoreKind.Released)
@@ -199,7 +203,9 @@ internal sealed class ModelStore : IAsyncDisposable
             return ReleasedNode.Start(Drives, variables);
         }
 
-        string[] drives = Kind == StoreKind.Node ? Drives : [.. Drives.Select((path, owner) => $"http://127.0.0.1:{_firstPort + owner}{path}")];
+        string[] drives = Kind == StoreKind.Node
+            ? Drives
+            : [.. Drives.Select((path, owner) => $"http://127.0.0.1:{_firstPort + (owner * PortsPerNode)}{path}")];
         var options = ServerOptions.Read(drives, _ => null, variables.GetValueOrDefault, variables.Keys);
         Assert.Empty(ServerOptionsValidator.Validate(options, out ServerModel? model));
         model = model! with

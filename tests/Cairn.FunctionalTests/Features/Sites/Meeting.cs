@@ -74,7 +74,7 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
             IReadOnlyList<DestinationReport> others = (await site.Admin.GetReplicationAsync(default)).Destinations;
             return others.Count > 0 && others.All(other => other.CompleteUntil > start)
                 ? null
-                : await DescribeAsync(site, $"is not complete: {string.Join(", ", others)}");
+                : await DescribeAsync(site, "is not complete");
         });
     }
 
@@ -89,8 +89,11 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
             : null);
     }
 
-    private static async Task<string> DescribeAsync(ModelStore site, string obstacle) =>
-        $"{site} {obstacle}. {string.Join(' ', (await site.Admin.GetFederationAsync(default)).Problems)}";
+    private async Task<string> DescribeAsync(ModelStore site, string obstacle) => $"{site} {obstacle}." + string.Concat(
+        await Task.WhenAll(_sites.Select(async one => $"\n{one}: " + string.Join(' ', (object[])
+        [
+            .. (await one.Admin.GetFederationAsync(default)).Problems, .. (await one.Admin.GetReplicationAsync(default)).Destinations,
+        ]))));
 
     /// <summary>Only a bucket that was created again may need the operator's choice.</summary>
     private async Task KeepClashesAsync()
@@ -193,7 +196,10 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
         }
 
         SeenVersion[][] shared = [.. views.Select(view => view.Versions.Where(IsShared).Select(one => one with { Arrival = 0 }).ToArray())];
-        return shared[0].SequenceEqual(shared[1]) ? null : $"they hold {new BucketView(shared[0])} and {new BucketView(shared[1])}.";
+        return shared[0].SequenceEqual(shared[1])
+            ? null
+            : $"they hold {new BucketView(shared[0])}and {new BucketView(shared[1])}, which differ in "
+                + string.Join(", ", shared[0].Except(shared[1]).Concat(shared[1].Except(shared[0])).Select(version => version.Listed));
 
         // A null version that cannot travel leaves its predecessor at the other site.
         bool IsShared(SeenVersion version) => version.IsNull
