@@ -80,7 +80,7 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
 
     private async Task AwaitProbeAsync(ModelStore site)
     {
-        string key = $"site-{Guid.NewGuid()}";
+        string key = $"{Guid.NewGuid()}.probe";
         using S3Client writer = new(_sites.Single(other => other != site).Root), reader = new(site.Root);
         await Waiting.UntilAsync(async () => (await Record.ExceptionAsync(
             () => writer.PutObjectAsync(ModelStore.ProbeBucket, key, ReadOnlyMemory<byte>.Empty, default)))?.Message);
