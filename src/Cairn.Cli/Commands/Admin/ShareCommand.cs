@@ -38,7 +38,8 @@ internal static class ShareCommand
         };
         Argument<string> target = Target();
         Option<DateTimeOffset?> expires = ExpiryOption.Build();
-        Option<string?> version = NamedCommand.Text("--version-id", "id", "The version to share (default: whichever is current).");
+        Option<string?> version = NamedCommand.Text(
+            "--version-id", "id", "The version to share (default: whichever is current). An overwrite can replace the version null.");
         Option<bool> json = NamedCommand.Json();
         command.Add(target);
         command.Add(expires);

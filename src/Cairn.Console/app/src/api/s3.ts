@@ -211,11 +211,11 @@ export interface Refusal {
 /** Deletes up to 1,000 objects or versions and answers what was refused, and the delete markers that were made. */
 export async function deleteObjects(
   bucket: string,
-  what: { key: string; version?: string }[],
+  what: { key: string; version?: string; etag?: string }[],
 ): Promise<{ refused: Refusal[]; markers: { key: string; version: string }[] }> {
+  const element = (name: string, text?: string) => (text === undefined ? '' : `<${name}>${escapeXml(text)}</${name}>`);
   const items = what.map(
-    o =>
-      `<Object><Key>${escapeXml(o.key)}</Key>${o.version === undefined ? '' : `<VersionId>${escapeXml(o.version)}</VersionId>`}</Object>`,
+    o => `<Object>${element('Key', o.key)}${element('VersionId', o.version)}${element('ETag', o.etag)}</Object>`,
   );
   const body = `<Delete xmlns="http://s3.amazonaws.com/doc/2006-03-01/">${items.join('')}</Delete>`;
   const xml = await s3Xml(

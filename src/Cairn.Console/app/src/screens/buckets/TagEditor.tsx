@@ -16,7 +16,8 @@ export function TagEditor({
   what?: string;
   tags: [string, string][];
   most: number;
-  onSave: (tags: [string, string][]) => Promise<void>;
+  /** False: the user has canceled, and the draft stays. */
+  onSave: (tags: [string, string][]) => Promise<boolean | void>;
 }) {
   const [draft, setDraft] = useState<[string, string][] | null>(null);
   const [error, setError] = useState<unknown>(null);
@@ -29,8 +30,8 @@ export function TagEditor({
     setBusy(true);
     setError(null);
     try {
-      await onSave(shown.filter(([name]) => name !== ''));
-      setDraft(null);
+      const isSaved = await onSave(shown.filter(([name]) => name !== ''));
+      if (isSaved !== false) setDraft(null);
     } catch (e) {
       setError(e);
     }

@@ -18,6 +18,16 @@ export function bucketTabs(bucket: string, here: string): Tab[] {
 
 export const isDenied = (error: unknown) => error instanceof ApiError && error.status === 403;
 
+/** Answers `unknown` for what the user may not read. */
+export async function orUnknown<R>(ask: Promise<R>): Promise<R | 'unknown'> {
+  try {
+    return await ask;
+  } catch (e) {
+    if (isDenied(e)) return 'unknown';
+    throw e;
+  }
+}
+
 /** Asks for a setting that a bucket may not have; `missing` is the code with which the store says so. */
 export async function orNull<R>(ask: Promise<R>, missing: string): Promise<R | null> {
   try {
@@ -28,14 +38,17 @@ export async function orNull<R>(ask: Promise<R>, missing: string): Promise<R | n
   }
 }
 
+export async function readVersioning(bucket: string, signal: AbortSignal | null = null): Promise<Versioning> {
+  const status = (await s3Xml('GET', bucket, '', { versioning: '' }, { signal })).text('Status');
+  return status === 'Enabled' || status === 'Suspended' ? status : 'Off';
+}
+
+/** The answer may be old. Whatever can destroy data must use {@link readVersioning} instead. */
 export function useVersioning(bucket: string) {
   return useQuery({
     queryKey: ['bucket', bucket, 'versioning'],
     staleTime: 60_000,
-    queryFn: async ({ signal }): Promise<Versioning> => {
-      const status = (await s3Xml('GET', bucket, '', { versioning: '' }, { signal })).text('Status');
-      return status === 'Enabled' || status === 'Suspended' ? status : 'Off';
-    },
+    queryFn: ({ signal }) => readVersioning(bucket, signal),
   });
 }
 

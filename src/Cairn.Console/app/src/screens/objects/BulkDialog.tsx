@@ -31,7 +31,7 @@ export function BulkDialog({ deed, chosen, onClose, onBegun }: Props) {
           label={deed === 'Move' ? 'Destination folder' : 'Tag key'}
           hint={
             deed === 'Move' &&
-            'Enter the full path in this bucket, or / for the root. Nothing is overwritten. Old versions and locks are not moved.'
+            'Enter the full path in this bucket, or / for the root. Nothing is overwritten. Old versions, locks and ACLs are not moved.'
           }
           error={isRefused && name !== '' && 'Choose a different folder outside the selection.'}
           required

@@ -76,7 +76,7 @@ export function Details({
           <Button icon={<IconShare3 size={18} />} onClick={onShare}>
             Share
           </Button>
-          {onDelete && (
+          {onDelete && shown.isLatest && (
             <IconButton label="Delete" kind="plain" onClick={onDelete}>
               <IconTrash size={18} />
             </IconButton>

@@ -2,6 +2,7 @@ import { time, utc } from '../../format';
 import { Facts } from '../../parts/Panel';
 import { TagEditor } from '../buckets/TagEditor';
 import { copyObject } from './copy';
+import { useOverwrite } from './useOverwrite';
 import css from './Details.module.css';
 
 /** Headers that come with an object as they were stored; all others are entries of its users. */
@@ -50,17 +51,22 @@ export function Metadata({
   const encryption = headers.get('x-amz-server-side-encryption');
   const storageClass = headers.get('x-amz-storage-class');
   const entries = readMetadata(headers);
-  const save = async (next: [string, string][]) => {
+  const { overwrite, dialog } = useOverwrite(bucket, objectKey, 'Save the metadata?', 'Save metadata');
+  const copy = async (metadata: Record<string, string>) => {
     const isRetained = until !== null && Date.parse(until) > Date.now();
     const locks = [...headers].filter(([name]) => name.startsWith(isRetained ? 'x-amz-object-lock-' : 'x-amz-object-lock-legal-hold'));
     // S3 changes metadata by copying an object onto itself.
     await copyObject(bucket, { key: objectKey }, objectKey, {
       ...Object.fromEntries(locks),
-      ...metadataHeaders(next),
+      ...metadata,
       'x-amz-metadata-directive': 'REPLACE',
       'x-amz-copy-source-if-match': headers.get('etag')!,
     });
     onChanged();
+  };
+  const save = (next: [string, string][]) => {
+    const metadata = metadataHeaders(next);
+    return overwrite(headers.get('x-amz-version-id') ?? 'null', () => copy(metadata));
   };
 
   return (
@@ -82,6 +88,7 @@ export function Metadata({
           ]}
         />
       </section>
+      {dialog}
     </>
   );
 }

@@ -47,7 +47,8 @@ export function Share({ bucket, objectKey, onClose }: { bucket: string; objectKe
     setBusy(false);
   };
 
-  const old = versions.data?.filter(v => !v.isDeleteMarker) ?? [];
+  // An overwrite can replace the version `null`, and a link to it would then serve the new content.
+  const old = versions.data?.filter(v => !v.isDeleteMarker && v.version !== 'null') ?? [];
   return (
     <Dialog title={`Share ${nameOf(objectKey)}`} onClose={onClose}>
       {link === null && (

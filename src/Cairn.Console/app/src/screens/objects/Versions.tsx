@@ -11,6 +11,7 @@ import { toast } from '../../parts/toasts';
 import { bucketSettingsPath } from '../../routes';
 import { useRules } from '../bucket-settings/useRules';
 import { copyObject } from './copy';
+import { useOverwrite } from './useOverwrite';
 import css from './Details.module.css';
 
 /**
@@ -42,9 +43,11 @@ export function useVersions(bucket: string, key: string) {
   });
 }
 
-/** Copies an old version on top. Nothing is lost by it: what was current becomes an old version. */
-async function restore(bucket: string, key: string, version: string): Promise<void> {
-  await copyObject(bucket, { key, version }, key);
+/** A write can replace the version `null`, so its ID alone does not identify what the user has seen. */
+async function deleteVersion(bucket: string, { key, version, etag }: Version): Promise<void> {
+  const [refusal] = (await deleteObjects(bucket, [{ key, version, ...(version === 'null' ? { etag } : {}) }])).refused;
+  if (refusal === undefined) return;
+  throw new Error(refusal.code === 'PreconditionFailed' ? 'This version has been replaced, so nothing was deleted.' : refusal.message);
 }
 
 export function Versions({
@@ -64,13 +67,16 @@ export function Versions({
 }) {
   const [busy, setBusy] = useState<string | null>(null);
   const [doomed, doom] = useState<Version | null>(null);
+  const { overwrite, dialog } = useOverwrite(bucket, objectKey, 'Restore this version?', 'Restore version');
 
   const bringBack = async (v: Version) => {
     setBusy(v.version);
     try {
-      await restore(bucket, objectKey, v.version);
-      toast(`The version from ${time(v.changed)} was restored.`);
-      onChanged();
+      await overwrite(v.version, async () => {
+        await copyObject(bucket, { key: objectKey, version: v.version }, objectKey);
+        toast(`The version from ${time(v.changed)} was restored.`);
+        onChanged();
+      });
     } catch (e) {
       toast((e as Error).message, { isBad: true });
     }
@@ -122,15 +128,12 @@ export function Versions({
             deed="Delete version"
             stay="Cancel"
             onClose={() => doom(null)}
-            onDo={async () => {
-              const { refused } = await deleteObjects(bucket, [{ key: objectKey, version: doomed.version }]);
-              if (refused[0] !== undefined) throw new Error(refused[0].message);
-              onChanged();
-            }}>
+            onDo={() => deleteVersion(bucket, doomed).finally(onChanged)}>
             The version from {time(doomed.changed)} ({bytes(doomed.size)}) will be permanently deleted. Other versions are kept.
           </Ask>
         )}
       </ol>
+      {dialog}
       <OldVersionsGo bucket={bucket} objectKey={objectKey} />
     </>
   );

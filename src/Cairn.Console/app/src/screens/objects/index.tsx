@@ -65,7 +65,7 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
     void client.invalidateQueries({ queryKey: ['object', bucket] });
     void client.invalidateQueries({ queryKey: ['usage', bucket] });
   }, [listing, client, bucket]);
-  const { remove, dialog } = useDelete(bucket, versioning.data === 'Enabled', () => {
+  const { remove, dialog } = useDelete(bucket, () => {
     setSelection(nothing);
     changed();
   });

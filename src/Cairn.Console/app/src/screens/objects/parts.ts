@@ -69,19 +69,58 @@ export async function isSame(object: S3Object, file: File): Promise<boolean> {
   return object.etag === (await etagOf(file, isInParts ? partSizeOf(file.size) : 0));
 }
 
+/** Reads the last byte, because a listing also shows objects whose data is lost. Throws only if asking again may help. */
+export async function isReadable(bucket: string, object: S3Object, signal: AbortSignal): Promise<boolean> {
+  const headers = { 'x-cairn-probe': 'true', ...(object.size === 0 ? {} : { Range: 'bytes=-1' }) };
+  try {
+    await (await s3('GET', bucket, object.key, {}, { signal, headers })).arrayBuffer();
+    return true;
+  } catch (e) {
+    signal.throwIfAborted();
+    if (e instanceof ApiError && (e.isOffline || e.status === 401 || e.status === 429 || e.code === 'SlowDown')) throw e;
+    return false;
+  }
+}
+
+/** Only a few uploads are unfinished at a time, and a forgotten one merely starts again. */
+const MostRemembered = 1000;
+
+const storageKey = (user: string) => `cairn-uploads ${user}`;
+
+/** The IDs of the multipart uploads that a user began in this browser, newest first. */
+function readOwnUploads(user: string): string[] {
+  try {
+    return localStorage.getItem(storageKey(user))?.split('\n') ?? [];
+  } catch {
+    return [];
+  }
+}
+
+function rememberUpload(user: string, id: string): void {
+  try {
+    localStorage.setItem(storageKey(user), [id, ...readOwnUploads(user)].slice(0, MostRemembered).join('\n'));
+  } catch {
+    // Without storage, an interrupted file is uploaded from its start.
+  }
+}
+
 export interface Begun {
   id: string;
   /** ETags of the parts that are there, by their number. */
   parts: Map<number, string>;
 }
 
-/** An upload of this key that was begun and not finished, with those of its parts that are also parts of the file. */
-export async function findBegun(bucket: string, key: string, file: File, signal: AbortSignal): Promise<Begun | null> {
+/**
+ * An unfinished upload of this key that the user began in this browser, with those of its parts that are also parts of the file.
+ * The upload of another client may still be running, and would give the object that client's ACL, tags and metadata.
+ */
+export async function findBegun(user: string, bucket: string, key: string, file: File, signal: AbortSignal): Promise<Begun | null> {
+  const own = readOwnUploads(user);
   const list = await s3Xml('GET', bucket, '', { uploads: '', prefix: key, 'max-uploads': 100 }, { signal });
   const id =
     list
       .all('Upload')
-      .filter(u => u.text('Key') === key)
+      .filter(u => u.text('Key') === key && own.includes(u.text('UploadId')!))
       .at(-1)
       ?.text('UploadId') ?? null;
   if (id === null) return null;
@@ -102,9 +141,11 @@ export async function findBegun(bucket: string, key: string, file: File, signal:
   }
 }
 
-export async function begin(bucket: string, key: string, file: File, signal: AbortSignal): Promise<Begun> {
+export async function begin(user: string, bucket: string, key: string, file: File, signal: AbortSignal): Promise<Begun> {
   const xml = await s3Xml('POST', bucket, key, { uploads: '' }, { signal, headers: typeOf(file) });
-  return { id: xml.text('UploadId')!, parts: new Map() };
+  const id = xml.text('UploadId')!;
+  rememberUpload(user, id);
+  return { id, parts: new Map() };
 }
 
 export async function complete(bucket: string, key: string, upload: Begun, signal: AbortSignal): Promise<void> {

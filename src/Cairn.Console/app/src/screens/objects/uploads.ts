@@ -4,7 +4,7 @@ import { bytes, bytesOf, counted } from '../../format';
 import { finish, report } from '../../frame/running';
 import { objectsPath } from '../../routes';
 import type { Picked } from './files';
-import { begin, complete, findBegun, isSame, partSizeOf, PartSize, Present, putFile, putPart } from './parts';
+import { begin, complete, findBegun, isReadable, isSame, partSizeOf, PartSize, Present, putFile, putPart } from './parts';
 
 /** Requests that carry data at the same time, over all files. */
 const AtOnce = 4;
@@ -70,8 +70,8 @@ export function groupOf(path: string): string {
 }
 
 /**
- * Sends files in the background, also while other screens are open. Nothing is remembered in the browser: what is there
- * already is seen in the store, so the same folders can be dropped again on any machine.
+ * Sends files in the background, also while other screens are open. Finished files are seen in the store, so the same
+ * folders can be dropped again on any machine. Only the browser that began a large file reuses its parts.
  */
 class Sender {
   private now: Uploads = none;
@@ -194,7 +194,7 @@ class Sender {
     let present = this.present.get(bucket);
     if (present === undefined) this.present.set(bucket, (present = new Present(bucket)));
     const there = await this.ask(() => present.find(key, signal), file, signal);
-    if (there !== null && (await isSame(there, file))) {
+    if (there !== null && (await isSame(there, file)) && (await this.ask(() => isReadable(bucket, there, signal), file, signal))) {
       this.now.skipped++;
       entry.group.skipped++;
       this.count(entry, file.size);
@@ -209,9 +209,10 @@ class Sender {
   private async sendParts(entry: Entry, signal: AbortSignal): Promise<void> {
     const { bucket, key, file } = entry;
     const size = partSizeOf(file.size);
+    const user = this.user ?? '';
     const upload =
-      (await this.ask(() => findBegun(bucket, key, file, signal), file, signal)) ??
-      (await this.ask(() => begin(bucket, key, file, signal), file, signal));
+      (await this.ask(() => findBegun(user, bucket, key, file, signal), file, signal)) ??
+      (await this.ask(() => begin(user, bucket, key, file, signal), file, signal));
     const missing: number[] = [];
     for (let number = 1; (number - 1) * size < file.size; number++) {
       if (upload.parts.has(number)) this.count(entry, Math.min(size, file.size - (number - 1) * size));

@@ -3,6 +3,7 @@ import { bytes, count, counted } from '../../format';
 import { finish, report } from '../../frame/running';
 import { Ask } from '../../parts/Dialog';
 import { toast } from '../../parts/toasts';
+import { orUnknown, readVersioning } from '../buckets/bucket';
 import type { Question } from './listing';
 import { nameOf } from './download';
 import { bringBack, objectsOf, removeObjects, type Deletion, type Selection, type Target } from './selection';
@@ -20,13 +21,16 @@ interface Plan {
   count: number;
   bytes: number;
   isAll: boolean;
+  hasVersions: boolean;
 }
 
+const readHasVersions = async (bucket: string) => (await orUnknown(readVersioning(bucket))) === 'Enabled';
+
 /** Deletes a selection: at once and with Undo where the bucket keeps versions, else after asking with what would be lost. */
-export function useDelete(bucket: string, hasVersions: boolean, onDone: () => void) {
+export function useDelete(bucket: string, onDone: () => void) {
   const [plan, setPlan] = useState<Plan | null>(null);
 
-  const act = async ({ question, selection, targets, count: total }: Plan) => {
+  const act = async ({ question, selection, targets, count: total, hasVersions }: Plan) => {
     const done: Deletion = { deleted: 0, refused: [], markers: [] };
     const stop = new AbortController();
     const id = `delete-${Date.now()}`;
@@ -51,10 +55,10 @@ export function useDelete(bucket: string, hasVersions: boolean, onDone: () => vo
       onDone();
     }
 
-    say(done);
+    say(done, hasVersions);
   };
 
-  const say = (done: Deletion) => {
+  const say = (done: Deletion, hasVersions: boolean) => {
     const [first] = done.refused;
     if (first !== undefined) {
       toast(`${counted(done.refused.length, 'object')} could not be deleted. ${nameOf(first.key)}: ${first.message}`, {
@@ -90,6 +94,7 @@ export function useDelete(bucket: string, hasVersions: boolean, onDone: () => vo
       count: known.length,
       bytes: known.reduce((n, o) => n + o.size, 0),
       isAll: true,
+      hasVersions: false,
     };
     try {
       for await (const part of objectsOf(question, selection)) {
@@ -102,7 +107,8 @@ export function useDelete(bucket: string, hasVersions: boolean, onDone: () => vo
 
       if (next.count > Most) next.targets = known;
       if (next.count === 0) return toast('The selected objects are already deleted.');
-      if (hasVersions && next.count <= Most) await act(next);
+      next.hasVersions = await readHasVersions(bucket);
+      if (next.hasVersions && next.count <= Most) await act(next);
       else setPlan(next);
     } catch (e) {
       toast(e instanceof Error ? e.message : String(e), { isBad: true });
@@ -121,8 +127,14 @@ export function useDelete(bucket: string, hasVersions: boolean, onDone: () => vo
         stay="Cancel"
         {...(plan.count > Most ? { typed: bucket } : {})}
         onClose={() => setPlan(null)}
-        onDo={() => act(plan)}>
-        {hasVersions ? (
+        onDo={async () => {
+          if (plan.hasVersions && !(await readHasVersions(bucket))) {
+            throw new Error('Versioning is no longer enabled, so nothing was deleted. Cancel and try again.');
+          }
+
+          await act(plan);
+        }}>
+        {plan.hasVersions ? (
           <p>Old versions are kept, so you can restore the objects one by one. Undo is not available for this many objects.</p>
         ) : (
           <p>
