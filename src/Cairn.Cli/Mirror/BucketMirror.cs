@@ -28,7 +28,8 @@ internal sealed class BucketMirror : IDisposable
         _options = options with { Concurrency = Concurrency };
         _report = new MirrorReport(output);
         _source = new BucketTree(source, "", _options, _report) { Url = "" };
-        _target = new BucketTree(target, "", _options, _report) { Url = "", RecordsSourceETags = true };
+        _target = new BucketTree(target, "", _options, _report) { Url = "" };
+        _target.RecordSourceETags();
     }
 
     public bool Deletes { get; init; }

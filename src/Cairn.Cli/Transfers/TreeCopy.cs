@@ -89,7 +89,12 @@ internal sealed class TreeCopy(ITree source, ITree target, TransferOptions optio
             return;
         }
 
-        if (source is not BucketTree from || target is not BucketTree to
+        if ((source, target) is (BucketTree mirrored, BucketTree { Digests: { } digests }))
+        {
+            using ContentReader content = await digests.OpenAsync(mirrored, entry, cancellationToken);
+            await target.WriteAsync(targetName, content, cancellationToken);
+        }
+        else if (source is not BucketTree from || target is not BucketTree to
             || !await to.TryCopyOnServerAsync(from, entry, targetName, cancellationToken))
         {
             using ContentReader content = await source.OpenAsync(entry, cancellationToken);

@@ -120,6 +120,23 @@ public sealed class MirrorHoldTests : IAsyncLifetime
         Assert.Equal(mirrored, await DescribeTargetAsync());
     }
 
+    [Fact]
+    public async Task After_a_restore_a_copy_stays_that_a_client_has_replaced_with_its_metadata()
+    {
+        KeyValuePair<string, string>[] encryption = [new("x-amz-server-side-encryption", "aws:kms")];
+        await _source.Client.PutObjectAsync(Bucket, "edited", "old"u8.ToArray(), encryption, Token);
+        await MirrorAsync(holdsBack: false);
+        BucketArchive archive = await BackUpAsync("first");
+        S3ObjectDescription copy = (await _target.Client.DescribeObjectAsync(Bucket, "edited", Token))!;
+        await _target.Client.PutObjectAsync(
+            Bucket, "edited", "new"u8.ToArray(), copy.Metadata.ToDictionary(one => $"x-amz-meta-{one.Key}", one => one.Value), Token);
+        await RestoreAsync(archive);
+
+        await MirrorAsync(holdsBack: true, changedKeys: ["edited"]);
+
+        Assert.Equal("edited=new", await DescribeTargetAsync());
+    }
+
     private async Task<SmallStore> StartAsync()
     {
         _stores.Add(await SmallStore.StartInMemoryAsync());

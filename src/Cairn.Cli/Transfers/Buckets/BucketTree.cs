@@ -41,8 +41,8 @@ internal sealed class BucketTree : ITree
     /// <summary>The text before the name of an entry in messages.</summary>
     public string Url { get; init; }
 
-    /// <summary>Whether each object that is written records the ETag of its source in its metadata.</summary>
-    public bool RecordsSourceETags { get; init; }
+    /// <summary>Is set if each object that is written records the ETag of its source and its own digests in its metadata.</summary>
+    public CopyDigests? Digests { get; private set; }
 
     /// <summary>Null if copies get no tags.</summary>
     public TagReader? Tags { get; }
@@ -55,6 +55,8 @@ internal sealed class BucketTree : ITree
     /// <summary>Whether a server refuses to send an object that may well be intact.</summary>
     public static bool IsWithheld(S3Exception refusal) => refusal.Code is "AccessDenied" or "InvalidObjectState"
         || refusal is { Status: HttpStatusCode.Forbidden, RejectsCredentials: false };
+
+    public void RecordSourceETags() => Digests = new CopyDigests(Location, _encryption);
 
     public string Describe(string name) => Url + name;
 
@@ -110,12 +112,8 @@ internal sealed class BucketTree : ITree
     public ValueTask<ContentReader> OpenForComparisonAsync(TreeEntry entry, CancellationToken cancellationToken) =>
         OpenAsync(entry, _options.VerifiesDownloads ? Verification.Checksum : Verification.None, cancellationToken);
 
-    public async Task<S3Checksum?> FindChecksumAsync(TreeEntry entry, CancellationToken cancellationToken)
-    {
-        ObjectSource source = new(Location.Client, Location.Bucket, Location.Prefix + entry.Name) { Verification = Verification.Checksum };
-        using S3Object head = await source.RequestWholeAsync(HttpMethod.Head, cancellationToken);
-        return S3Checksum.Find(head.FindHeader);
-    }
+    public Task<S3Checksum?> FindChecksumAsync(TreeEntry entry, CancellationToken cancellationToken) =>
+        new ObjectSource(Location.Client, Location.Bucket, Location.Prefix + entry.Name).FindChecksumAsync(cancellationToken);
 
     /// <summary>Reads an object to its end, and returns why that failed. An object that is withheld has no known problem.</summary>
     public async Task<string?> FindReadProblemAsync(TreeEntry entry, CancellationToken cancellationToken)
@@ -172,9 +170,9 @@ internal sealed class BucketTree : ITree
             headers[header] = value;
         }
 
-        if (RecordsSourceETags)
+        if (content is ObjectDownload { DigestsOfCopy: { } digests })
         {
-            SourceETag.AddTo(headers, content.ETag);
+            SourceETag.AddTo(headers, content.ETag, digests);
         }
 
         if (_options.KeepsEncryption && encryption.ContainsKey(ContentHeaders.Encryption)

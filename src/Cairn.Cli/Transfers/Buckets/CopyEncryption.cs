@@ -41,11 +41,11 @@ internal sealed class CopyEncryption(S3Location target, Action<string> warn)
             throw new IOException("the source is encrypted, but the target cannot encrypt; pass --drop encryption");
         }
 
-        KnownDefault? known = _default;
-        if (known is null || Stopwatch.GetElapsedTime(known.ReadAt) > DefaultLife)
+        KnownDefault known = await GetDefaultAsync(cancellationToken);
+        if (known.IsWithheld && Interlocked.Exchange(ref _warnings, 1) == 0)
         {
-            known = new KnownDefault(await ReadDefaultAsync(cancellationToken), Stopwatch.GetTimestamp());
-            _default = known;
+            warn($"The default encryption of {target.Bucket} cannot be read, so encrypted objects keep their own. "
+                + "To use the default, grant the access key s3:GetEncryptionConfiguration.");
         }
 
         Dictionary<string, string> chosen = known.Headers ?? source;
@@ -64,14 +64,32 @@ internal sealed class CopyEncryption(S3Location target, Action<string> warn)
         await ConfirmAsync(key, cancellationToken);
     }
 
+    /// <summary>Whether the target is known to encrypt with SSE-KMS unasked, which gives a copy another ETag.</summary>
+    public async Task<bool> HasKmsDefaultAsync(CancellationToken cancellationToken) =>
+        (await GetDefaultAsync(cancellationToken)).Headers is { } headers
+        && headers[ContentHeaders.Encryption].StartsWith("aws:kms", StringComparison.Ordinal);
+
     /// <summary>Servers use different codes for a missing key and for a missing feature.</summary>
     private static bool MayBeAboutEncryption(S3Exception refusal) =>
         refusal is { IsTransient: false, RejectsCredentials: false }
         && (refusal.Status is HttpStatusCode.BadRequest or HttpStatusCode.NotImplemented
             || refusal.Code == "AccessDenied");
 
-    private async Task<Dictionary<string, string>?> ReadDefaultAsync(CancellationToken cancellationToken)
+    private async Task<KnownDefault> GetDefaultAsync(CancellationToken cancellationToken)
     {
+        KnownDefault? known = _default;
+        if (known is null || Stopwatch.GetElapsedTime(known.ReadAt) > DefaultLife)
+        {
+            known = await ReadDefaultAsync(cancellationToken);
+            _default = known;
+        }
+
+        return known;
+    }
+
+    private async Task<KnownDefault> ReadDefaultAsync(CancellationToken cancellationToken)
+    {
+        bool isWithheld = false;
         XElement? setting = null;
         try
         {
@@ -81,16 +99,12 @@ internal sealed class CopyEncryption(S3Location target, Action<string> warn)
         catch (S3Exception refusal) when (refusal is { IsTransient: false, RejectsCredentials: false })
         {
             // Any other refusal comes from a server that does not have this setting.
-            if (refusal.Status == HttpStatusCode.Forbidden && Interlocked.Increment(ref _warnings) == 1)
-            {
-                warn($"The default encryption of {target.Bucket} cannot be read, so encrypted objects keep their own. "
-                    + "To use the default, grant the access key s3:GetEncryptionConfiguration.");
-            }
+            isWithheld = refusal.Status == HttpStatusCode.Forbidden;
         }
 
         if (setting?.FindText("SSEAlgorithm") is not { Length: > 0 } algorithm)
         {
-            return null;
+            return new KnownDefault(null, Stopwatch.GetTimestamp(), isWithheld);
         }
 
         Dictionary<string, string> headers = new() { [ContentHeaders.Encryption] = algorithm };
@@ -99,7 +113,7 @@ internal sealed class CopyEncryption(S3Location target, Action<string> warn)
             headers[ContentHeaders.KmsKey] = masterKey;
         }
 
-        return headers;
+        return new KnownDefault(headers, Stopwatch.GetTimestamp(), IsWithheld: false);
     }
 
     /// <summary>Some servers ignore the header. One encrypted copy shows that this one does not.</summary>
@@ -130,5 +144,5 @@ internal sealed class CopyEncryption(S3Location target, Action<string> warn)
         }
     }
 
-    private sealed record KnownDefault(Dictionary<string, string>? Headers, long ReadAt);
+    private sealed record KnownDefault(Dictionary<string, string>? Headers, long ReadAt, bool IsWithheld);
 }

@@ -17,13 +17,14 @@ internal static class ETagDigest
     /// <summary>Whether the ETag belongs to parts with these concatenated digests.</summary>
     public static bool Matches(string eTag, byte[] digests)
     {
-        // Garage hashes the hexadecimal form of the digests.
-        string hex = Convert.ToHexStringLower(digests);
         return eTag.Length == HexLength
-            ? eTag.Equals(hex, StringComparison.OrdinalIgnoreCase)
-            : eTag.StartsWith(S3Client.ComputeETag(digests), StringComparison.OrdinalIgnoreCase)
-                || eTag.StartsWith(S3Client.ComputeETag(Encoding.ASCII.GetBytes(hex)), StringComparison.OrdinalIgnoreCase);
+            ? eTag.Equals(Convert.ToHexStringLower(digests), StringComparison.OrdinalIgnoreCase)
+            : Array.Exists(ComputeMultipart(digests), start => eTag.StartsWith(start, StringComparison.OrdinalIgnoreCase));
     }
+
+    /// <summary>Returns what a multipart ETag can have before its dash. Garage hashes the hexadecimal form of the digests.</summary>
+    public static string[] ComputeMultipart(byte[] digests) =>
+        [S3Client.ComputeETag(digests), S3Client.ComputeETag(Encoding.ASCII.GetBytes(Convert.ToHexStringLower(digests)))];
 
     /// <summary>Returns the concatenated digests of the parts. Their size is that of the content, or a multiple of a chunk.</summary>
     public static async Task<byte[]> HashPartsAsync(ContentReader content, long partBytes, CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using Cairn.Cli.Remote;
+using Cairn.Client.Copying;
 using Cairn.Client.S3;
 
 namespace Cairn.Cli.Transfers.Buckets;
@@ -23,6 +24,21 @@ internal sealed class ObjectDownload : ContentReader
     /// <summary>Whether the object is deleted or overwritten after it has been copied.</summary>
     public bool EndsOriginal { get; set; }
 
+    /// <summary>What <see cref="CopyDigests"/> has predicted, or null if the copy is not that of a mirror.</summary>
+    public string[]? DigestsOfCopy { get; set; }
+
+    /// <summary>The size of the first part of the upload, or null if the object is not read in those parts.</summary>
+    public long? FirstPartBytes => _parts.Count > 1 && !_parts.AreRanges ? _parts.First.Length : null;
+
+    /// <summary>Whether neither the server nor the user has given a reason to doubt that the ETag consists of MD5 digests.</summary>
+    public bool HasPlainETag => _parts.First is { Source.Verification: Verification.ChecksumOrETag, Response: var response }
+        && VersionFacts.CountParts(ETag) is not null
+        && !response.Description.HasOpaqueETag
+        && response.FindHeader(CopyHeaders.HasForeignETag) != "true";
+
+    /// <summary>A copy may have other parts, and only a full-object CRC keeps its value then.</summary>
+    public static bool KeepsValue(S3Checksum checksum) => checksum.IsComposite != true && checksum.Kind.Multipart.FullObject;
+
     public bool IsOf(S3Location location, string key) =>
         _parts.First.Source is var source
         && (source.Client, source.Bucket, source.Key) == (location.Client, location.Bucket, key);
@@ -35,10 +51,8 @@ internal sealed class ObjectDownload : ContentReader
             cancellationToken);
         if (await FindChecksumAsync(cancellationToken) is { } checksum)
         {
-            // The copy may have other parts, and only a full-object CRC keeps its value then.
-            bool keepsValue = checksum.IsComposite != true && checksum.Kind.Multipart.FullObject;
             headers[Transfer.PreferredChecksumHeader] =
-                keepsValue ? $"{checksum.Kind.Name} {S3Checksum.FullObject}" : checksum.Kind.Name;
+                KeepsValue(checksum) ? $"{checksum.Kind.Name} {S3Checksum.FullObject}" : checksum.Kind.Name;
         }
 
         return headers;
@@ -52,7 +66,7 @@ internal sealed class ObjectDownload : ContentReader
 
     public override void Dispose() => _parts.Dispose();
 
-    private async ValueTask<S3Checksum?> FindChecksumAsync(CancellationToken cancellationToken)
+    public async ValueTask<S3Checksum?> FindChecksumAsync(CancellationToken cancellationToken)
     {
         if (_parts.First.Source.Verification != Verification.None)
         {
@@ -60,9 +74,7 @@ internal sealed class ObjectDownload : ContentReader
         }
 
         // A download that is not verified has not asked for the checksum.
-        ObjectSource source = _parts.First.Source with { Verification = Verification.Checksum };
-        using S3Object head = await source.RequestWholeAsync(HttpMethod.Head, cancellationToken);
-        return S3Checksum.Find(head.FindHeader);
+        return await _parts.First.Source.FindChecksumAsync(cancellationToken);
     }
 
     private async Task CopyPartsAsync(ContentSink sink, CancellationToken cancellationToken)

@@ -40,6 +40,13 @@ internal sealed record ObjectSource(S3Client Client, string Bucket, string Key)
         return await RequestAsync(method, partNumber: null, [], cancellationToken);
     }
 
+    public async Task<S3Checksum?> FindChecksumAsync(CancellationToken cancellationToken)
+    {
+        ObjectSource verified = this with { Verification = Verification.Checksum };
+        using S3Object head = await verified.RequestWholeAsync(HttpMethod.Head, cancellationToken);
+        return S3Checksum.Find(head.FindHeader);
+    }
+
     /// <summary>Sends a GET or a HEAD for the object or one of its parts. The caller disposes the result.</summary>
     public Task<S3Object> RequestAsync(
         HttpMethod method, int? partNumber, KeyValuePair<string, string>[] headers, CancellationToken cancellationToken)

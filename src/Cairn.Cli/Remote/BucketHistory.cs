@@ -1,9 +1,8 @@
 using System.Globalization;
-using Cairn.Cli.Remote;
 using Cairn.Client.Copying;
 using Cairn.Client.S3;
 
-namespace Cairn.Cli.Mirror;
+namespace Cairn.Cli.Remote;
 
 /// <summary>What a server says about the past of a bucket, and about its own clock.</summary>
 /// <param name="Gaps">The periods that the bucket may have lost. Only Cairn reports them.</param>
