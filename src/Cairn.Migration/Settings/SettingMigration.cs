@@ -239,6 +239,15 @@ internal sealed class SettingMigration
             return false;
         }
 
+        if (name == Versioning && current is not null && SettingXml.Has(document, "Status", "Suspended")
+            && await _target.FindAsync(ObjectLock, cancellationToken) is not null)
+        {
+            _report(SettingOutcome.NotCopied, name, _options.Explain(
+                "It is suspended in the source, but stays enabled, because the bucket in Cairn has object lock.",
+                "Enable versioning in the source, or migrate into a bucket without object lock."));
+            return false;
+        }
+
         // A policy does not wait, because the bucket would lack its Deny statements.
         if ((_source.FindProblem(name) ?? (name == Policy ? null : obstacle)) is { } problem)
         {

@@ -42,6 +42,13 @@ internal static class PutBucketVersioning
         ObjectResult<BucketDescription> result = await call.Store.UpdateBucketAsync(
             call.BucketRef, bucket => bucket with { Versioning = wanted }, call.Cancellation);
         call.Response.ContentLength = result.IsOk ? 0 : null;
-        return result.IsOk ? null : result.Error.ToS3();
+        return result.Error switch
+        {
+            ObjectError.None => null,
+            ObjectError.VersioningRequired => S3Error.InvalidBucketState.Because(
+                $"{S3Error.InvalidBucketState.Message} Object lock is permanent, "
+                + "so leave versioning enabled, or use a bucket without object lock."),
+            _ => result.Error.ToS3(),
+        };
     }
 }
