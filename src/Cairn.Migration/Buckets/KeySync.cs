@@ -65,6 +65,7 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
             plan = await bucket.PlanKeyAsync(_pair, cancellationToken);
         }
 
+        VersionPlacement? placement = null;
         foreach (VersionPlan version in plan.Missing)
         {
             await TryAsync(version.Source.Id, () => CopyAsync(version), cancellationToken);
@@ -88,7 +89,8 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
 
         async Task CopyAsync(VersionPlan version)
         {
-            var sync = new VersionSync(bucket.Target, version, run);
+            placement ??= new VersionPlacement(bucket.Target, plan);
+            var sync = new VersionSync(bucket.Target, await placement.PlaceAsync(version, cancellationToken), run);
             if (await sync.CopyAsync(plan.FindListed(version), cancellationToken))
             {
                 _changedIds.Add(version.Id);

@@ -5,7 +5,7 @@ using Cairn.Migration.Sources;
 
 namespace Cairn.Migration.Versions;
 
-/// <summary>A source version with the ID and the date that its copy gets. Every run computes the same values.</summary>
+/// <summary>A source version with the ID and the date that its copy gets. Runs agree on the ID and the second.</summary>
 internal sealed record VersionPlan(string Key, SourceVersion Source, string Id, DateTimeOffset Modified)
 {
     public bool IsNull => Id == SourceVersion.NullId;

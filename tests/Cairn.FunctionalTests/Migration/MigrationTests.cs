@@ -75,26 +75,83 @@ public sealed partial class MigrationTests(S3Server server, OldStore old)
     }
 
     [Fact]
-    public async Task A_copy_keeps_its_place_when_the_source_deletes_a_version_of_the_same_date()
+    public async Task A_copy_is_updated_after_the_source_has_deleted_a_version_of_the_same_date()
     {
         await PutAsync(Source, "", Versioning, "versioning");
-        Guid[] ids = [Guid.NewGuid(), Guid.NewGuid(), Guid.NewGuid()];
-        foreach ((int index, Guid id) in ids.Index())
-        {
-            RawRequest import = new("PUT", $"/{_bucket}/k")
-            {
-                Query = $"versionId={id}",
-                Headers = [("x-minio-source-replication-request", "true"), ("x-minio-source-mtime", $"2020-01-01T00:00:00.000{index}Z")],
-            };
-            Assert.Equal(200, (await Source.SendAsync(import.WithText($"{index}"))).Status);
-        }
-
+        await ImportAsync(0, 1, 2);
         await ExpectAsync(copied: 3);
-        await DeleteAsync(Source, "k", $"versionId={ids[0]}");
+        await DeleteAsync(Source, "k", $"versionId={IdOf(0)}");
         await PutAsync(Source, "k", Tags, "tagging");
         await ExpectAsync(updated: 1, deleted: 1);
         Assert.Equal("2", await ReadAsync("k"));
         Assert.Contains("c+d=e", await ReadAsync("k", "tagging"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task New_versions_follow_those_of_the_same_date_although_the_source_has_deleted_some(bool followsMarker)
+    {
+        await PutAsync(Source, "", Versioning, "versioning");
+        await ImportAsync(0, 1, 2);
+        await ImportAsync(3, followsMarker);
+        await ExpectAsync(copied: 4);
+        await DeleteAsync(Source, "k", $"versionId={IdOf(0)}");
+        await DeleteAsync(Source, "k", $"versionId={IdOf(1)}");
+        await ImportAsync(4, 5);
+        await ExpectAsync(copied: 2, deleted: 2);
+        Assert.Equal("5", await ReadAsync("k"));
+
+        await ImportAsync(6);
+        await ExpectAsync(copied: 1);
+        Assert.Equal("6", await ReadAsync("k"));
+    }
+
+    [Fact]
+    public async Task A_new_version_follows_a_kept_copy_of_the_same_date()
+    {
+        await PutAsync(Source, "", Versioning, "versioning");
+        await ImportAsync(0, 1);
+        await ExpectAsync(copied: 2);
+        await DeleteAsync(Source, "k", $"versionId={IdOf(0)}");
+        await DeleteAsync(Source, "k", $"versionId={IdOf(1)}");
+        await ImportAsync(2);
+        await MigrateAsync(new() { Deletes = false });
+        Assert.Equal("2", await ReadAsync("k"));
+        Assert.Empty(Problems);
+    }
+
+    [Fact]
+    public async Task A_late_version_goes_between_its_neighbors_of_the_same_date()
+    {
+        await PutAsync(Source, "", Versioning, "versioning");
+        await ImportAsync(0, 1, 2, 3, 4);
+        await ExpectAsync(copied: 5);
+        await DeleteAsync(Target, "k", $"versionId={IdOf(3)}");
+        await DeleteAsync(Source, "k", $"versionId={IdOf(0)}");
+        await DeleteAsync(Source, "k", $"versionId={IdOf(1)}");
+        Assert.True((await MigrateAsync(new() { AllowsRunAfterSwitch = true })).IsComplete, string.Join('\n', _findings));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Suspended_versioning_that_object_lock_forbids_is_reported_with_its_cause(bool overwrites)
+    {
+        string suspended = Versioning.Replace("Enabled", "Suspended", StringComparison.Ordinal);
+        await PutAsync(Source, "", suspended, "versioning");
+        await FillAsync("k");
+        await Target.PutAsync($"/{_bucket}", "", ("x-amz-bucket-object-lock-enabled", "true"));
+
+        await MigrateAsync(new() { OverwritesSettings = overwrites });
+
+        Assert.Equal("k", await ReadAsync("k"));
+        string message = Assert.Single(_findings, finding => finding.Kind == FindingKind.SettingProblem).Message;
+        Assert.Contains("object lock", message, StringComparison.Ordinal);
+        Assert.Contains("Enable versioning in the source", message, StringComparison.Ordinal);
+        RawResponse refusal = await Target.SendAsync(new RawRequest("PUT", $"/{_bucket}") { Query = "versioning" }.WithText(suspended));
+        Assert.Equal((409, "InvalidBucketState"), (refusal.Status, refusal.Code));
+        Assert.Contains("a bucket without object lock", refusal.Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -358,6 +415,32 @@ public sealed partial class MigrationTests(S3Server server, OldStore old)
 
     private static S3ClientOptions Connect(Uri address) =>
         new() { Endpoint = address, AccessKey = S3Server.AccessKey, SecretKey = S3Server.SecretKey };
+
+    private static string IdOf(int index) => $"00000000-0000-4000-8000-00000000010{index}";
+
+    private async Task ImportAsync(params int[] indexes)
+    {
+        foreach (int index in indexes)
+        {
+            await ImportAsync(index, isMarker: false);
+        }
+    }
+
+    /// <summary>Gives the source a version of the key k. A listing shows the same date for all such versions.</summary>
+    private async Task ImportAsync(int index, bool isMarker)
+    {
+        RawRequest import = new(isMarker ? "DELETE" : "PUT", $"/{_bucket}/k")
+        {
+            Query = $"versionId={IdOf(index)}",
+            Headers =
+            [
+                ("x-minio-source-replication-request", "true"),
+                ("x-minio-source-mtime", $"2020-01-01T00:00:00.000{index}Z"),
+                .. isMarker ? [("x-minio-source-deletemarker", "true")] : Array.Empty<(string, string)>(),
+            ],
+        };
+        Assert.InRange((await Source.SendAsync(isMarker ? import : import.WithText($"{index}"))).Status, 200, 204);
+    }
 
     private string ExportUser(string group)
     {

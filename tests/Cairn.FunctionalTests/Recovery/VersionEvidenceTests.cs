@@ -1,8 +1,10 @@
 using System.Security.Cryptography;
+using System.Text;
 using Cairn.Cli.Remote;
 using Cairn.Cli.Transfers;
 using Cairn.Cli.Transfers.Buckets;
 using Cairn.Client.S3;
+using Cairn.Client.Settings;
 using Cairn.Migration;
 using Cairn.Migration.Runs;
 using Cairn.Migration.Servers;
@@ -97,6 +99,32 @@ public sealed class VersionEvidenceTests : IAsyncLifetime, IMigrationObserver
     }
 
     [Fact]
+    public async Task A_copy_keeps_its_place_when_the_source_deletes_a_version_of_the_same_date()
+    {
+        S3Request enable = new(HttpMethod.Put, Bucket) { Body = Encoding.UTF8.GetBytes(BucketSettingTable.EnabledVersioning) };
+        using HttpResponseMessage enabled = await _source.Client.SendRequestAsync(enable.With("versioning", ""), Token);
+        string[] ids = [.. Enumerable.Range(1, 4).Select(number => $"00000000-0000-4000-8000-00000000000{number}")];
+        foreach ((int index, string id) in ids.Index())
+        {
+            byte[] content = id == ids[^1] ? _content : [(byte)index];
+            await ImportAsync(S3Client.ComputeETag(content), id, $"2020-01-01T00:00:00.000{index}Z", content);
+        }
+
+        Assert.True((await MigrateAsync()).IsComplete);
+        await LoseLargestShardAsync();
+
+        // With two versions gone, the newest one would get a date before that of its predecessor, whatever their IDs.
+        foreach (string id in ids[..2])
+        {
+            using HttpResponseMessage deleted =
+                await _source.Client.SendRequestAsync(new S3Request(HttpMethod.Delete, Bucket, "key").With("versionId", id), Token);
+        }
+
+        Assert.True(await MigrateAsync() is { IsComplete: true, UpdatedVersions: 1, DeletedVersions: 2 });
+        Assert.Equal(_content, await ReadAsync(_target.Client, Bucket));
+    }
+
+    [Fact]
     public async Task An_object_whose_foreign_ETag_is_no_digest_can_be_copied()
     {
         await ImportAsync(new string('a', 32));
@@ -136,12 +164,14 @@ public sealed class VersionEvidenceTests : IAsyncLifetime, IMigrationObserver
     }
 
     /// <summary>Writes the source's object as a migration does, with an old date and a given ETag.</summary>
-    private async Task ImportAsync(string eTag)
+    private Task ImportAsync(string eTag) => ImportAsync(eTag, "null", "2020-01-01T00:00:00Z", _content);
+
+    private async Task ImportAsync(string eTag, string id, string date, byte[] content)
     {
-        S3Request request = new S3Request(HttpMethod.Put, Bucket, "key") { Body = _content }.With("versionId", "null").WithHeaders(
+        S3Request request = new S3Request(HttpMethod.Put, Bucket, "key") { Body = content }.With("versionId", id).WithHeaders(
         [
             new("x-minio-source-replication-request", "true"),
-            new("x-minio-source-mtime", "2020-01-01T00:00:00Z"),
+            new("x-minio-source-mtime", date),
             new("x-minio-source-etag", eTag),
         ]);
         using HttpResponseMessage response = await _source.Client.SendRequestAsync(request, Token);
