@@ -72,6 +72,62 @@ public sealed class SiteCompletenessTests
         Assert.Empty((await SimFederation.StatusOfAsync(a)).Notes);
     });
 
+    [Theory]
+    [InlineData(24, 0)]
+    [InlineData(-24, 0)]
+    [InlineData(0, 24)]
+    [InlineData(0, -24)]
+    public void Excuse_lasts_until_the_site_is_back_whatever_the_clocks_say(int ownHours, int otherHours) => Run(async (all, a, b) =>
+    {
+        b.Kill(losesPower: true);
+        a.Skew = TimeSpan.FromHours(ownHours);
+        b.Skew = TimeSpan.FromHours(otherHours);
+        Assert.True(await a.AskAsync((_, site) => site.ExcuseAsync(b.Name, default)));
+        await all.World.DelayAsync(TimeSpan.FromSeconds(5));
+        a.Skew = TimeSpan.Zero;
+        Assert.True(await IsExcusedAsync());
+        await b.StartAsync();
+        await all.AwaitAsync(async () => !await IsExcusedAsync(), () => "The excuse never ends.");
+
+        // Neither the next outage nor a restart renews it, but the operator can.
+        await all.World.DelayAsync(TimeSpan.FromSeconds(5));
+        b.Kill(losesPower: true);
+        a.Kill(losesPower: true);
+        await a.StartAsync();
+        await all.World.DelayAsync(TimeSpan.FromSeconds(5));
+        Assert.False(await IsExcusedAsync());
+        Assert.True(await a.AskAsync((_, site) => site.ExcuseAsync(b.Name, default)));
+        Assert.True(await IsExcusedAsync());
+
+        async Task<bool> IsExcusedAsync() =>
+            (await SimFederation.StatusOfAsync(a)).Notes.Any(note => note.Contains("is excused", StringComparison.Ordinal));
+    });
+
+    [Theory]
+    [InlineData(24)]
+    [InlineData(-24)]
+    public void Site_that_dies_while_it_leaves_refuses_writes_for_a_while_whatever_its_clock_says(int hours) => Run(async (all, a, b) =>
+    {
+        b.Kill(losesPower: true);
+        a.Skew = TimeSpan.FromHours(hours);
+        Task leaving = a.AskAsync((_, site) =>
+            Record.ExceptionAsync(() => site.LeaveAsync(TimeSpan.FromSeconds(30), CancellationToken.None).AsTask()));
+        await all.World.DelayAsync(TimeSpan.FromSeconds(5));
+        a.Skew = TimeSpan.Zero;
+        Assert.Equal(ObjectError.SiteQuorumLost, await TryPutAsync());
+        a.Kill(losesPower: true);
+        await Assert.ThrowsAsync<ProcessKilledException>(() => leaving);
+        await a.StartAsync();
+        await all.AwaitAsync(async () => await TryPutAsync() == ObjectError.None, () => "It never takes writes again.");
+
+        await a.StopAsync();
+        await a.StartAsync();
+        Assert.Equal(ObjectError.None, await TryPutAsync());
+
+        async Task<ObjectError> TryPutAsync() =>
+            (await all.PutAsync(a, new PutRequest { Bucket = Bucket, Key = "k" }, all.Contents.Create(8))).Error;
+    });
+
     [Fact]
     public void Both_sites_derive_one_marker_that_counts_from_its_midnight() => Run(async (all, a, b) =>
     {

@@ -36,20 +36,19 @@ internal sealed record Roster(IReadOnlyDictionary<string, string> Entries)
 
     public static string RemovalOf(ulong site) => "removed-" + NameOf(site);
 
-    /// <summary>The entry holds the time of the excuse, in milliseconds since 1970.</summary>
+    /// <summary>The entry holds a number that is drawn for each excuse.</summary>
     public static string ExcuseOf(ulong site) => "excused-" + NameOf(site);
 
-    /// <summary>The entry holds the time until which a site refuses writes, because it is leaving.</summary>
+    /// <summary>The entry holds a Closing while the site is leaving. No entry is ever removed, so it holds null afterwards.</summary>
     public static string ClosingOf(ulong site) => "closing-" + NameOf(site);
 
     public static string NameOf(ulong site) => site.ToString("x16", CultureInfo.InvariantCulture);
 
-    public DateTimeOffset? FindExcuse(ulong site) => FindTime(ExcuseOf(site));
+    public string? FindExcuse(ulong site) => Entries.GetValueOrDefault(ExcuseOf(site));
 
-    public DateTimeOffset? FindTime(string entry) =>
-        Entries.TryGetValue(entry, out string? text) && long.TryParse(text, CultureInfo.InvariantCulture, out long ms)
-            ? DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(ms, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()))
-            : null;
+    /// <summary>Takes the name that ClosingOf returns.</summary>
+    public Closing? FindClosing(string entry) =>
+        Entries.GetValueOrDefault(entry) is ['{', ..] text ? JsonSerializer.Deserialize(text, SiteJson.Default.Closing) : null;
 
     public SiteMember? Find(ulong site) => Members.FirstOrDefault(member => member.Id == site);
 
@@ -62,6 +61,8 @@ internal sealed record Roster(IReadOnlyDictionary<string, string> Entries)
     public int PriorityOf(ulong site) => Known.FirstOrDefault(member => member.Id == site)?.Priority ?? int.MaxValue;
 
     public Roster With(string entry, string text) => new(new Dictionary<string, string>(Entries) { [entry] = text });
+
+    public Roster With(string entry, Closing? closing) => With(entry, JsonSerializer.Serialize(closing!, SiteJson.Default.Closing));
 
     public Roster With(SiteMember member) => With(EntryOf(member.Id), JsonSerializer.Serialize(member, SiteJson.Default.SiteMember));
 }

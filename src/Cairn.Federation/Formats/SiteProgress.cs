@@ -14,6 +14,9 @@ internal sealed record SiteProgress
     /// <summary>Every change that the other site had by this time is merged or queued. Null if no such time is known.</summary>
     public DateTimeOffset? Complete { get; init; }
 
+    /// <summary>The last excuse of the other site since which this one has caught up with it.</summary>
+    public string? EndedExcuse { get; init; }
+
     /// <summary>Whether this node has read what the site has stored. Until then, a missing time means nothing.</summary>
     public bool IsLoaded { get; init; }
 

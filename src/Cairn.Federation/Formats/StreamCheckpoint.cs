@@ -7,4 +7,7 @@ internal sealed record StreamCheckpoint(ulong Generation, long Position)
 {
     /// <inheritdoc cref="SiteProgress.Complete"/>
     public DateTimeOffset? Complete { get; init; }
+
+    /// <inheritdoc cref="SiteProgress.EndedExcuse"/>
+    public string? EndedExcuse { get; init; }
 }

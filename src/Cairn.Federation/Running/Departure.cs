@@ -1,4 +1,3 @@
-using System.Globalization;
 using Cairn.Cluster.Transport;
 using Cairn.Federation.Formats;
 using Cairn.Federation.Rules;
@@ -11,7 +10,8 @@ namespace Cairn.Federation.Running;
 /// <remarks>
 /// Steps: (1) the site refuses writes; (2) it waits until an heir has read its log to the end; (3) the heir checks that it is complete up
 /// to step 1, and has all data and master keys; (4) the heir removes the site from the roster.
-/// Failure: IOException. The site takes writes again at once or, if its node has died, when the limit is over.
+/// Failure: IOException. The site takes writes again at once or, if its node has died, when another node or the next
+/// process has seen the attempt for twice its limit.
 /// </remarks>
 internal sealed class Departure(RunningSite running)
 {
@@ -23,11 +23,16 @@ internal sealed class Departure(RunningSite running)
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(200);
 
     private readonly SiteContext _site = running.Context;
+    private readonly string _entry = Roster.ClosingOf(running.Context.Id);
+
+    // The attempt that was last found in the roster, and the timestamp at which this node first found it.
+    private (Closing? Closing, long Seen) _watched;
 
     public async ValueTask LeaveAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
         List<SiteMember> heirs = await FindHeirsAsync(cancellationToken);
-        await CloseAsync(_site.Time.GetUtcNow() + limit + limit, cancellationToken); // (1)
+        Closing closing = new(_site.Draw(), (long)(limit + limit).TotalMilliseconds);
+        await running.Members.ChangeAsync(roster => roster.With(_entry, closing), cancellationToken); // (1)
         try
         {
             await Task.Delay(LastWrites, _site.Time, cancellationToken);
@@ -50,7 +55,22 @@ internal sealed class Departure(RunningSite running)
         }
         finally
         {
-            await CloseAsync(DateTimeOffset.UnixEpoch, running.Work.Stopping);
+            await ReopenAsync(closing, running.Work.Stopping);
+        }
+    }
+
+    /// <summary>Ends the refusal of writes that an attempt has left behind. One caller calls this periodically.</summary>
+    public async ValueTask ReopenIfAbandonedAsync(Roster roster, CancellationToken cancellationToken)
+    {
+        Closing? closing = roster.FindClosing(_entry);
+        if (closing != _watched.Closing)
+        {
+            _watched = (closing, _site.Time.GetTimestamp());
+        }
+
+        if (closing is not null && _site.Time.GetElapsedTime(_watched.Seen).TotalMilliseconds > closing.LimitMs)
+        {
+            await ReopenAsync(closing, cancellationToken);
         }
     }
 
@@ -105,9 +125,8 @@ internal sealed class Departure(RunningSite running)
         return new SiteCalls.Nothing();
     }
 
-    private async ValueTask CloseAsync(DateTimeOffset until, CancellationToken cancellationToken) => await running.Members.ChangeAsync(
-        roster => roster.With(Roster.ClosingOf(_site.Id), until.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture)),
-        cancellationToken);
+    private async ValueTask ReopenAsync(Closing closing, CancellationToken cancellationToken) => await running.Members.ChangeAsync(
+        roster => roster.FindClosing(_entry) == closing ? roster.With(_entry, closing: null) : null, cancellationToken);
 
     /// <returns>Why the heir refuses, or null if this site has left.</returns>
     private async ValueTask<string?> AskAsync(SiteMember heir, long closed, CancellationToken cancellationToken)

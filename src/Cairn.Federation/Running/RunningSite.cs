@@ -61,6 +61,7 @@ internal sealed class RunningSite : IAsyncDisposable
         Comparisons = new Comparisons(site, Links, Items);
         Backlog = new Backlog(site, Traffic);
         Writes = new QuorumWrites(this);
+        Departure = new Departure(this);
         Problems = new SiteProblems(this);
         Losses = new LossSweep(site, members, Links, Intake, Writes);
         _removals = new RemovalSweep(site, members, Links, Rules);
@@ -91,6 +92,8 @@ internal sealed class RunningSite : IAsyncDisposable
 
     public QuorumWrites Writes { get; }
 
+    public Departure Departure { get; }
+
     public BodyFetcher Fetcher { get; }
 
     public SiteProblems Problems { get; }
@@ -102,7 +105,7 @@ internal sealed class RunningSite : IAsyncDisposable
 
     /// <summary>Whether an operator has excused a site, and this one has not caught up with it since.</summary>
     public bool IsExcused(SiteMember other) =>
-        Members.Last.FindExcuse(other.Id) is { } time && ProgressOf(other.Id) is { IsLoaded: true } known && !(known.Complete >= time);
+        Members.Last.FindExcuse(other.Id) is { } excuse && ProgressOf(other.Id) is { IsLoaded: true } known && known.EndedExcuse != excuse;
 
     /// <summary>Returns a seed that may be a site of which this one knows nothing, or null.</summary>
     public NodeAddress? FindUnmetSeed() => Members.Last.Known.Count > _unmetSeeds.Count || Members.Last.IsOut(Context.Id)
@@ -275,7 +278,7 @@ internal sealed class RunningSite : IAsyncDisposable
             await Comparisons.WantAsync(from.Id, token);
             return request;
         });
-        service.Answer(SiteCalls.Leave, new Departure(this).InheritAsync);
+        service.Answer(SiteCalls.Leave, Departure.InheritAsync);
         return service;
     }
 
@@ -297,6 +300,7 @@ internal sealed class RunningSite : IAsyncDisposable
         Members.IsJoining = others.Count == 0 ? hasSeeds : !_watches.Values.Any(watch => watch.WasCompared);
         await Links.KeepOnlyAsync([.. others.SelectMany(Members.AddressesOf), .. Context.Options.Seeds]);
         await Backlog.RefreshAsync(roster, stopping);
+        await Departure.ReopenIfAbandonedAsync(roster, stopping);
         return Members.IsJoining;
 
         SiteWatch Watch(SiteMember other)

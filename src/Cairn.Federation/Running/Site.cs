@@ -4,6 +4,7 @@ using Cairn.Federation.Members;
 using Cairn.Federation.Reporting;
 using Cairn.Federation.Rules;
 using Cairn.Federation.Running.Quorum;
+using Cairn.Federation.Sweeps;
 using Cairn.Objects;
 using Cairn.Objects.Backups;
 using Cairn.Objects.Sites;
@@ -144,13 +145,13 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
 
     /// <summary>Lets lifecycle at each site go on without another site, until it has caught up with that one.</summary>
     /// <inheritdoc cref="RemoveAsync"/>
-    public ValueTask<bool> ExcuseAsync(string site, CancellationToken cancellationToken) => NoteAsync(
-        site, Roster.ExcuseOf, Time.GetUtcNow().ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture), cancellationToken);
+    public ValueTask<bool> ExcuseAsync(string site, CancellationToken cancellationToken) =>
+        NoteAsync(site, Roster.ExcuseOf, Running.Context.Draw().ToString(CultureInfo.InvariantCulture), cancellationToken);
 
     /// <summary>Takes this site out of the federation for good, once another site has all that it holds. It keeps its objects.</summary>
     /// <exception cref="IOException">Also: no other site has everything within the limit. Nothing has happened then.</exception>
     public ValueTask LeaveAsync(TimeSpan limit, CancellationToken cancellationToken) =>
-        new Departure(Running).LeaveAsync(limit, cancellationToken);
+        Running.Departure.LeaveAsync(limit, cancellationToken);
 
     /// <summary>Before the process stops: tells the other sites, and gives those that answer some time to fetch what waits.</summary>
     public async Task DrainAsync(TimeSpan limit)
@@ -159,7 +160,7 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
         {
             running.Members.IsLeaving = true;
             await TellAllAsync(SiteCalls.Hello, running.Members.Last.OthersOf(running.Context.Id));
-            await new Departure(running).DrainAsync(limit);
+            await running.Departure.DrainAsync(limit);
         }
     }
 
@@ -200,6 +201,7 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
         await members.StartAsync(stopping);
         RunningSite running = new(_parts, context, members, _work);
         await running.Ledger.RefreshAsync(stopping);
+        await new ReformResync(context, members, running.Comparisons).EnsureAsync(stopping);
         running.Start();
         _running = running;
     }

@@ -98,12 +98,14 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
     {
         // The time is read first, because a state is queued before the time passes it.
         DateTimeOffset? complete = Stream.Complete;
+        string? endedExcuse = Stream.EndedExcuse;
         QueueReader.Census? queued = _queue.Reader.Length;
         IEnumerable<string> waiting = running.Items.GetWaiting(first.Id).Select(BucketNamesakes.ItemOf).OfType<string>();
         return new SiteProgress
         {
             IsLoaded = queued is not null && Stream.IsLoaded,
             Complete = queued is null ? null : complete,
+            EndedExcuse = endedExcuse,
             IsResyncing = _comparison is not { HoldsBack: false },
             Queued = queued?.Count ?? 0,
             QueuedBytes = queued?.Bytes ?? 0,

@@ -36,8 +36,14 @@ internal sealed class SiteStream(RunningSite running, TransferQueue queue) : IAs
     private StreamCheckpoint? _saved;
     private bool _isConfirmed;
 
+    // The other site's last excuse, and the timestamp of the first pull that knew of it.
+    private (string? Id, long Seen) _excuse;
+
     /// <inheritdoc cref="SiteProgress.Complete"/>
     public DateTimeOffset? Complete => (_applied ?? _saved)?.Complete;
+
+    /// <inheritdoc cref="SiteProgress.EndedExcuse"/>
+    public string? EndedExcuse => (_applied ?? _saved)?.EndedExcuse;
 
     /// <summary>Whether the checkpoint has been read. It is false again before the complete time is forgotten.</summary>
     public bool IsLoaded { get; private set; }
@@ -74,9 +80,7 @@ internal sealed class SiteStream(RunningSite running, TransferQueue queue) : IAs
     /// <summary>Saves the checkpoint if the position has changed, or if this site has caught up with an excused one.</summary>
     public async ValueTask SaveAsync(SiteMember from, CancellationToken cancellationToken)
     {
-        DateTimeOffset? excused = running.Members.Last.FindExcuse(from.Id);
-        if (_applied is not { } applied || (_isConfirmed && applied with { Complete = _saved?.Complete } == _saved
-            && !(applied.Complete >= excused && !(_saved?.Complete >= excused))))
+        if (_applied is not { } applied || (_isConfirmed && applied with { Complete = _saved?.Complete } == _saved))
         {
             return;
         }
@@ -118,6 +122,7 @@ internal sealed class SiteStream(RunningSite running, TransferQueue queue) : IAs
 
         // A batch that is too large for a slow link breaks the connection.
         _batchBytes = PieceRange.MostBytes;
+        NoteExcuse(from);
         (DateTimeOffset sent, long started) = (_site.Time.GetUtcNow(), _site.Time.GetTimestamp());
         Parcel<SiteCalls.PullAnswer> batch = await running.Links.CallAsync(from, SiteCalls.Pull, request, cancellationToken); // (2)
         TimeSpan took = _site.Time.GetElapsedTime(started) - TimeSpan.FromMilliseconds(batch.Body.ServedMs);
@@ -143,6 +148,8 @@ internal sealed class SiteStream(RunningSite running, TransferQueue queue) : IAs
         await running.Items.FetchAsync(from, cancellationToken); // (3)
         await running.Comparisons.NoteScopeAsync(from.Id, batch.Body.Scope, cancellationToken);
         DateTimeOffset? mark = batch.Body.MarkMs is { } ms ? sent.AddMilliseconds(ms) : null;
+        bool isAfterExcuse = batch.Body.MarkMs >= _site.Time.GetElapsedTime(started, _excuse.Seen).TotalMilliseconds;
+        string? ended = isAfterExcuse ? _excuse.Id : null;
         _open.Enqueue(_latest = TakeAsync(_latest, _abandoned.Token));
         (_next, _skip) = (asked with { Position = position }, batch.Body.Skip);
 
@@ -150,7 +157,18 @@ internal sealed class SiteStream(RunningSite running, TransferQueue queue) : IAs
         {
             await Task.WhenAll(queue.TakeAsync(from, offer, BatchPatience, token), previous); // (4)
             bool isWhole = mark is not null && await running.Comparisons.FindAsync(from.Id, token) is { HoldsBack: false };
-            _applied = _applied! with { Position = position, Complete = isWhole ? mark : _applied.Complete };
+            _applied = isWhole
+                ? _applied! with { Position = position, Complete = mark, EndedExcuse = ended ?? _applied.EndedExcuse }
+                : _applied! with { Position = position };
+        }
+    }
+
+    private void NoteExcuse(SiteMember from)
+    {
+        string? excuse = running.Members.Last.FindExcuse(from.Id);
+        if (excuse != _excuse.Id)
+        {
+            _excuse = (excuse, _site.Time.GetTimestamp());
         }
     }
 
@@ -166,7 +184,7 @@ internal sealed class SiteStream(RunningSite running, TransferQueue queue) : IAs
             await running.Links.CallAsync(from, SiteCalls.Compare, new SiteCalls.Nothing(), cancellationToken);
         }
 
-        StreamCheckpoint begun = new(end.Generation, end.Position) { Complete = before?.Complete };
+        StreamCheckpoint begun = new(end.Generation, end.Position) { Complete = before?.Complete, EndedExcuse = before?.EndedExcuse };
         return (await _site.UpdateAsync(
             DocumentOf(from.Id),
             SiteJson.Default.StreamCheckpoint,

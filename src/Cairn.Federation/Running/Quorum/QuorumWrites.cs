@@ -37,7 +37,7 @@ internal sealed class QuorumWrites(RunningSite running)
     public async ValueTask<ObjectResult<IWriteVoters?>> AdmitAsync(SlotName name, CancellationToken cancellationToken)
     {
         ReplicationRules ofBucket = await running.Rules.FindAsync(name.Bucket, cancellationToken);
-        if (running.Members.Last.FindTime(_closing) is { } until && until > Site.Time.GetUtcNow() && Site.Shares(name.Bucket))
+        if (running.Members.Last.FindClosing(_closing) is not null && Site.Shares(name.Bucket))
         {
             return ObjectError.SiteQuorumLost;
         }

@@ -8,22 +8,20 @@ using Cairn.TestSupport.Simulation.Stores.Mutations;
 
 namespace Cairn.TestSupport.Simulation.Sites;
 
-/// <summary>A site that is a cluster of three nodes, with a network of their own. Each call goes to any node that is up.</summary>
+/// <summary>A site that is a cluster, whose nodes have a network of their own. Each call goes to any node that is up.</summary>
 internal sealed class SimClusterSite : SimSite
 {
-    private const int NodeCount = 3;
-
     private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(5);
 
     private readonly SimCluster _cluster;
     private readonly SimRandom _random;
     private readonly Dictionary<SimNode, Site> _sites = [];
 
-    public SimClusterSite(SimNetwork network, int number) : base(network, number)
+    public SimClusterSite(SimNetwork network, int number, int nodeCount) : base(network, number)
     {
         _random = SimRandom.Named(World.Seed, Name);
-        _cluster = new SimCluster(World, NodeCount, 1, StoreMutation.Of((drive, place) => Wrap(drive, place)));
-        foreach ((SimNode node, NodeAddress address) in Nodes.Zip(AddressesOf(number)))
+        _cluster = new SimCluster(World, nodeCount, 1, StoreMutation.Of((drive, place) => Wrap(drive, place)));
+        foreach ((SimNode node, NodeAddress address) in Nodes.Zip(AddressesOf(number, nodeCount)))
         {
             node.Opened = async (store, process) => _sites[node] = await StartSiteAsync(store, process, address);
             node.Killed = losesPower =>
@@ -49,8 +47,8 @@ internal sealed class SimClusterSite : SimSite
 
     protected override IEnumerable<SimProcess> Processes => Nodes.Select(node => node.Process);
 
-    public static NodeAddress[] AddressesOf(int number) =>
-        [.. Enumerable.Range(0, NodeCount).Select(node => new NodeAddress(AddressOf(number).Host, AddressOf(number).Port + node))];
+    public static NodeAddress[] AddressesOf(int number, int nodeCount) =>
+        [.. Enumerable.Range(0, nodeCount).Select(node => new NodeAddress(AddressOf(number).Host, AddressOf(number).Port + node))];
 
     public override Task<T> AskAsync<T>(Func<ObjectStore, Site, ValueTask<T>> call)
     {

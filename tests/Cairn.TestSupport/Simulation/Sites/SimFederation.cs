@@ -17,8 +17,11 @@ namespace Cairn.TestSupport.Simulation.Sites;
 /// <summary>Several sites, the network between them, and what scenarios do with them all the time.</summary>
 internal sealed class SimFederation
 {
-    /// <summary>In place of a number of drives: the site is a cluster. One site at most can be.</summary>
+    /// <summary>In place of a number of drives: the site is a cluster of three nodes. One site at most can be a cluster.</summary>
     public const int Cluster = 0;
+
+    /// <summary>In place of a number of drives: the site is a cluster of four nodes, which can be re-formed from two.</summary>
+    public const int EvenCluster = -1;
 
     /// <param name="world">Where it is.</param>
     /// <param name="drives">Of each site.</param>
@@ -29,8 +32,8 @@ internal sealed class SimFederation
         Network = new SimNetwork(world);
         Sites =
         [
-            .. drives.Select(SimSite (count, number) => count == Cluster
-                ? new SimClusterSite(Network, number) { Options = OptionsOf(number) }
+            .. drives.Select(SimSite (count, number) => CountNodes(count) > 1
+                ? new SimClusterSite(Network, number, CountNodes(count)) { Options = OptionsOf(number) }
                 : new SimNodeSite(Network, number, count) { Options = OptionsOf(number) }),
         ];
 
@@ -39,7 +42,7 @@ internal sealed class SimFederation
             SiteOptions options = new()
             {
                 Name = $"site{number}",
-                Addresses = drives[number] == Cluster ? SimClusterSite.AddressesOf(number) : [SimSite.AddressOf(number)],
+                Addresses = SimClusterSite.AddressesOf(number, CountNodes(drives[number])),
                 Seeds = [.. Enumerable.Range(0, drives.Count).Select(SimSite.AddressOf)],
                 Factor = drives.Count,
                 Priority = number,
@@ -179,6 +182,8 @@ internal sealed class SimFederation
         return opened.IsOk
             && await reader!.CopyToAsync(PipeWriter.Create(bytes), 0, reader.Description.Size, default) ? bytes.ToArray() : null;
     });
+
+    private static int CountNodes(int drives) => drives switch { Cluster => 3, EvenCluster => 4, _ => 1 };
 
     private static async ValueTask<bool> TryKeepAsync(ObjectStore store, Site site)
     {
