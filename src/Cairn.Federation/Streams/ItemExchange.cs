@@ -262,9 +262,12 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
             async () => (namesakes = new(ledger, remote, site.Id)).Plan(await Guard.PlanAsync(from, remote, cancellationToken), empty),
             cancellationToken);
         partner.Clashes = namesakes!.Clashes;
+
+        // The digest is read first, so that a change during the listing causes another exchange.
+        string ownDigest = ledger.Digest;
         IReadOnlyList<ItemChange> items = await ledger.ListAsync(cancellationToken);
         intake.Matches.Replace(from.Id, Match(from, items, remote, partner.Waiting));
-        partner.OwnDigest = ItemDigest.Compute(items.Select(item => KeyValuePair.Create(item.Name, item.Stamp)));
+        partner.OwnDigest = ownDigest;
         partner.OwnWire = wire;
         partner.Time = site.Time.GetTimestamp();
         partner.Digest = ItemDigest.Compute(remote.Stamps);

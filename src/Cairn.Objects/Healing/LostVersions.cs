@@ -202,7 +202,7 @@ public sealed class LostVersions
         ObjectResult<RegisterValue?> written = await _engine.Quorum.MutateAsync(
             line.Key,
             line.Slot,
-            state => IsSame(state.Slot, lost)
+            state => lost.IsSame(state.Slot)
                 ? MutationDecision.Accept(draft)
                 : MutationDecision.Stop(ObjectError.Conflict),
             cancellationToken);
@@ -447,10 +447,6 @@ public sealed class LostVersions
         RegisterDraft draft = VersionDrafts.Change(earlier, VersionRecordCodec.Decode(earlier, withParts: true));
         return draft with { KeepsBirth = false, OwnBirth = earlier.Birth };
     }
-
-    private static bool IsSame(RegisterValue? present, RegisterValue examined) => present?.Birth == examined.Birth
-        && present.Data.SequenceEqual(examined.Data)
-        && present.Body.Span.SequenceEqual(examined.Body.Span);
 
     private static string IdOf(MissedWrite line) => XxHash3
         .HashToUInt64([.. line.Key.Encoded.Span, 0, .. Encoding.UTF8.GetBytes(line.Slot.ToString())])

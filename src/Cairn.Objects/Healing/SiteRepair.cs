@@ -44,10 +44,7 @@ internal sealed class SiteRepair(StoreEngine engine, SlotReader reader, ExtraPar
         ObjectResult<RegisterValue?> written = await engine.Quorum.MutateAsync(
             held.Register,
             name.Slot,
-            state => state.Slot is { } present && present.Birth == held.Value.Birth && present.Body.Span.SequenceEqual(held.Value.Body.Span)
-                && present.Data.SequenceEqual(held.Value.Data)
-                    ? MutationDecision.Accept(draft)
-                    : MutationDecision.Stop(ObjectError.Conflict),
+            state => held.Value.IsSame(state.Slot) ? MutationDecision.Accept(draft) : MutationDecision.Stop(ObjectError.Conflict),
             cancellationToken);
         staged.IsKept = written.Error is ObjectError.None or ObjectError.OutcomeUnknown;
         await staged.EnsureSpareShardsAsync(parity, written.Demand());

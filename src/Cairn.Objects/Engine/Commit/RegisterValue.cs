@@ -24,6 +24,10 @@ internal sealed record RegisterValue
     /// <summary>The last round of a write whose data may lack its spare shards. Otherwise null.</summary>
     public AcceptRound? Shortfall { get; init; }
 
+    /// <summary>Whether another value of the version has the same birth, record and data, under whichever ballot.</summary>
+    public bool IsSame(RegisterValue? other) =>
+        other?.Birth == Birth && other.Data.SequenceEqual(Data) && other.Body.Span.SequenceEqual(Body.Span);
+
     /// <summary>Returns the value of an entry that is known to be chosen.</summary>
     public static RegisterValue Of(RegisterEntry entry) => new()
     {
