@@ -12,8 +12,12 @@ namespace Cairn.Federation.Items;
 /// </remarks>
 internal sealed class BucketNamesakes(ItemLedger ledger, RemoteItems remote, ulong site)
 {
-    private static readonly string[] GuardedSettings =
-        ["acl", "lifecycle", "ownershipControls", "policy", "publicAccessBlock", "website", ReplicationRules.Setting];
+    /// <summary>Tags grant access through the conditions of policies, such as those of the Kubernetes operator's keys.</summary>
+    private static readonly string[] GuardedParts =
+    [
+        "tags", "setting-acl", "setting-lifecycle", "setting-ownershipControls", "setting-policy", "setting-publicAccessBlock",
+        "setting-website", "setting-" + ReplicationRules.Setting,
+    ];
 
     /// <summary>The buckets for which an administrator must choose.</summary>
     public List<string> Clashes { get; } = [];
@@ -41,7 +45,7 @@ internal sealed class BucketNamesakes(ItemLedger ledger, RemoteItems remote, ulo
             (BucketLife own, BucketLife other) = (ours.Life!, theirs.Life!);
             bool isLater = ours.Stamp.IsAfter(theirs.Stamp);
             bool isOverruled = other.Overrules(own) && !(own.Overrules(other) && isLater);
-            string[] guarded = [.. GuardedSettings.Select(setting => $"{ours.Name}/setting-{setting}")];
+            string[] guarded = [.. GuardedParts.Select(part => $"{ours.Name}/{part}")];
             bool isBare = !own.Replaces(other) && guarded.All(name => ledger.Get(name).Content is null);
             if (own.Overrules(other) && !isOverruled)
             {
@@ -88,6 +92,6 @@ internal sealed class BucketNamesakes(ItemLedger ledger, RemoteItems remote, ulo
         let theirs = GetRemote(name)
         let chosen = takesTheirs ? theirs : ours
         where ours.Content != theirs.Content
-            && (chosen.Content is not null || GuardedSettings.Any(setting => name == $"{bucket}/setting-{setting}"))
+            && (chosen.Content is not null || GuardedParts.Any(part => name == $"{bucket}/{part}"))
         select ItemMerge.Overrule(ours, theirs, site) with { Content = chosen.Content };
 }

@@ -8,6 +8,7 @@ using Cairn.Objects.Sites;
 using Cairn.Primitives.SigV4;
 using Cairn.Security.Identities;
 using Cairn.Server.Composition;
+using Cairn.Server.Conversion;
 using Cairn.Server.Options;
 using Cairn.SystemTests.Harness;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -46,6 +47,11 @@ internal sealed class TestSite(string name, int nodeCount = 1) : IAsyncDisposabl
 
     /// <summary>The settings for the next start.</summary>
     public Dictionary<string, string> Variables { get; } = new() { ["CAIRN_TABLES"] = "off" };
+
+    /// <summary>Replaces the empty drive of a single node. MinIO's drives are converted if the variables allow it.</summary>
+    public string? Drives { get; init; }
+
+    public string MasterKey { get; init; } = "sites:MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
 
     public string RootPassword { get; private set; } = S3Server.SecretKey;
 
@@ -170,13 +176,13 @@ internal sealed class TestSite(string name, int nodeCount = 1) : IAsyncDisposabl
         }
     }
 
-    private Task<Node> StartNodeAsync(int node)
+    private async Task<Node> StartNodeAsync(int node)
     {
         Dictionary<string, string> variables = new(Variables)
         {
             ["CAIRN_ROOT_USER"] = S3Server.AccessKey,
             ["CAIRN_ROOT_PASSWORD_FILE"] = PasswordFile,
-            ["CAIRN_MASTER_KEY"] = "sites:MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=",
+            ["CAIRN_MASTER_KEY"] = MasterKey,
             ["CAIRN_CLUSTER_SECRET"] = "cluster-secret-0123456789",
             ["CAIRN_ADDRESS"] = GetAddress(node, Port.S3),
             ["CAIRN_CONSOLE_ADDRESS"] = GetAddress(node, Port.Console),
@@ -199,7 +205,7 @@ internal sealed class TestSite(string name, int nodeCount = 1) : IAsyncDisposabl
         [
             .. from owner in Enumerable.Range(0, nodeCount)
                let path = _folder.CreateSubdirectory($"node{owner}/drive").FullName
-               select nodeCount == 1 ? path : $"http://{GetAddress(owner, Port.S3)}{path}",
+               select nodeCount == 1 ? Drives ?? path : $"http://{GetAddress(owner, Port.S3)}{path}",
         ];
         var options = ServerOptions.Read(drives, _ => null, variables.GetValueOrDefault, variables.Keys);
         Assert.Equal("", string.Join('\n', ServerOptionsValidator.Validate(options, out ServerModel? model)));
@@ -215,6 +221,11 @@ internal sealed class TestSite(string name, int nodeCount = 1) : IAsyncDisposabl
                 : null,
             Tables = tables.IsEnabled == true ? tables : null,
         };
-        return Node.StartAsync(model, model.RootCredential!, NullLoggerFactory.Instance, _stop.Token);
+        if (Drives is not null)
+        {
+            model = await InPlaceStart.PrepareAsync(model, NullLoggerFactory.Instance, _stop.Token);
+        }
+
+        return await Node.StartAsync(model, model.RootCredential!, NullLoggerFactory.Instance, _stop.Token);
     }
 }
