@@ -9,6 +9,7 @@ using Cairn.Objects.Records;
 using Cairn.Objects.Sites;
 using Cairn.Objects.Versions;
 using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Disks;
 using Cairn.TestSupport.Simulation.Network;
 using Cairn.TestSupport.Simulation.Sites;
 using Cairn.TestSupport.Simulation.Stores;
@@ -201,6 +202,38 @@ public sealed class SiteCompletenessTests
         Assert.Equal(await SimFederation.DescribeAsync(a), await SimFederation.DescribeAsync(b));
         Assert.Equal("deleted", Assert.Single(await SimFederation.ConflictsOfAsync(b)).Key);
         Assert.InRange((await StatusOfAsync(a)).Counts.BytesSent, 0, 10_000);
+    });
+
+    /// <param name="lagMs">How long the site outlives the arrival of its last write, which decides what the other has confirmed.</param>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1000)]
+    public void Site_whose_drives_were_rolled_back_resyncs_although_its_log_has_grown_again(int lagMs) => Run(async (all, a, b) =>
+    {
+        a.Kill(losesPower: false);
+        IReadOnlyList<SimDisk> snapshots = a.BackUp();
+        await all.StartAsync();
+        await PutAsync(all, a, "lost");
+        while (await SimFederation.ReadAsync(b, Bucket, "lost") is null)
+        {
+            await all.World.DelayAsync(TimeSpan.FromMilliseconds(1));
+        }
+
+        await all.World.DelayAsync(TimeSpan.FromMilliseconds(lagMs));
+        a.Kill(losesPower: true);
+        all.CutAll();
+        a.Restore(snapshots);
+        await a.StartAsync();
+        for (int number = 0; number < 4; number++)
+        {
+            await PutAsync(all, a, $"new{number}");
+            await all.World.DelayAsync(TimeSpan.FromSeconds(2));
+        }
+
+        all.Network.Faults.Clear();
+        await all.SettleAsync();
+        Assert.Equal(await SimFederation.DescribeAsync(a), await SimFederation.DescribeAsync(b));
+        Assert.NotNull(await SimFederation.ReadAsync(a, Bucket, "lost"));
     });
 
     [Fact]

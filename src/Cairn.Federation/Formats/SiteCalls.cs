@@ -71,7 +71,11 @@ internal static class SiteCalls
 
     /// <param name="Generation">Drawn by the follower whenever it begins anew.</param>
     /// <param name="Position">In the change log.</param>
-    internal sealed record Place(ulong Generation, long Position);
+    internal sealed record Place(ulong Generation, long Position)
+    {
+        /// <inheritdoc cref="StreamCheckpoint.Fingerprint"/>
+        public ulong? Fingerprint { get; init; }
+    }
 
     /// <param name="After">Where to go on.</param>
     /// <param name="Skip">Changes of the next segment that were sent already.</param>
@@ -86,6 +90,9 @@ internal static class SiteCalls
     /// <param name="Skip">And so many of the next segment.</param>
     internal sealed record PullAnswer(long? Position, int Skip)
     {
+        /// <inheritdoc cref="StreamCheckpoint.Fingerprint"/>
+        public ulong? Fingerprint { get; init; }
+
         /// <summary>The mark that the caller reaches with this batch, in milliseconds from the arrival of its request.</summary>
         public long? MarkMs { get; init; }
 

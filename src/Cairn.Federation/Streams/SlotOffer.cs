@@ -64,7 +64,12 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
     public async ValueTask<Parcel<SiteCalls.Nothing>> ConfirmAsync(
         SiteMember from, Parcel<SiteCalls.Place> request, CancellationToken token)
     {
-        // Where the follower is not known, its next pull tells it.
+        // Where the follower or its place is not known, its next pull tells it.
+        if (request.Body.Fingerprint is not null && !await HasSegmentAsync(request.Body, token))
+        {
+            return new SiteCalls.Nothing();
+        }
+
         ObjectError error = await Changes.ConfirmAsync(FollowerOf(from, request.Body.Generation), request.Body.Position, token);
         return error is ObjectError.None or ObjectError.NoSuchDocument
             ? new SiteCalls.Nothing()
@@ -88,10 +93,12 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
         long limit = traffic.GetLimit(from);
         Batch batch = new(limit > 0 && request.Body.BodyBytes > limit / 4 ? (int)(limit / 4) : request.Body.BodyBytes);
         IReadOnlyList<string> scope = await FindScopeAsync(from, token);
+        ulong? fingerprint = after.Fingerprint;
         for (ChangePage? page = first; page is not null;)
         {
             int done = await ReadAsync(from, page, skip, batch, token);
             skip = done < page.Changes.Count ? done : 0;
+            fingerprint = skip == 0 && page.Changes.Count > 0 ? ComputeFingerprint(page) : fingerprint;
             cursor.AdvanceTo(skip == 0 ? page.Position : cursor.Position);
             page = skip == 0 && page.Changes.Count > 0 && batch.Changes < BatchChanges && batch.StateBytes < BatchBytes
                 && await cursor.ReadAsync(token) is { IsOk: true, Value: { HasGap: false, Changes.Count: > 0 } next } ? next : null;
@@ -101,6 +108,7 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
         long? mark = marks.Find(cursor.Position);
         SiteCalls.PullAnswer answer = new(cursor.Position, skip)
         {
+            Fingerprint = fingerprint,
             MarkMs = mark is { } time ? (long)Math.Floor(site.Time.GetElapsedTime(arrived, time).TotalMilliseconds) : null,
             Scope = [.. scope.Union(await FindScopeAsync(from, token))],
             Unreadable = batch.Unreadable,
@@ -215,14 +223,21 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
     private static string FollowerOf(SiteMember other, ulong generation) =>
         $"{FollowerPrefix}{Roster.NameOf(other.Id)}:{Roster.NameOf(generation)}";
 
+    private static ulong ComputeFingerprint(ChangePage page) =>
+        page.Changes.Aggregate(0UL, (sum, change) => unchecked(sum + change.Ballot.Clock + change.Ballot.Incarnation));
+
+    /// <summary>Whether the log has the segment that the follower has read last.</summary>
+    private async ValueTask<bool> HasSegmentAsync(SiteCalls.Place place, CancellationToken token) =>
+        (await Changes.PeekAsync(place.Position - 1, token)).Demand() is { Changes.Count: > 0 } page
+        && (place.Fingerprint is null || place.Fingerprint == ComputeFingerprint(page));
+
     /// <returns>Null if the follower has expired, or if one of the two sites was restored to an earlier state.</returns>
     private async ValueTask<ChangePage?> AwaitPageAsync(
         SiteMember from, SiteCalls.Place after, ChangeCursor cursor, CancellationToken token)
     {
         (long started, string items, string follower) = (site.Time.GetTimestamp(), members.Items(), FollowerOf(from, after.Generation));
         ChangeFollower? known = (await Changes.ListFollowersAsync(token)).Demand().FirstOrDefault(other => other.Name == follower);
-        if (known is null
-            || (known.Position < after.Position && (await Changes.PeekAsync(after.Position - 1, token)).Demand().Changes.Count == 0))
+        if (known is null || (known.Position < after.Position && !await HasSegmentAsync(after, token)))
         {
             // A confirmation may have trimmed that segment just now.
             known = (await Changes.ListFollowersAsync(token)).Demand().FirstOrDefault(other => other.Name == follower);

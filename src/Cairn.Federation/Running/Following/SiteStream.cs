@@ -63,7 +63,7 @@ internal sealed class SiteStream(RunningSite running, TransferQueue queue) : IAs
         {
             StreamCheckpoint begun = await _site.FindAsync(DocumentOf(from.Id), SiteJson.Default.StreamCheckpoint, cancellationToken)
                 ?? await BeginAsync(from, null, cancellationToken);
-            (_next, _skip, _applied) = (new SiteCalls.Place(begun.Generation, begun.Position), 0, begun);
+            (_next, _skip, _applied) = (begun.ToPlace(), 0, begun);
         }
 
         _ = _skip == 0 && await Task.WhenAny(_latest).EndsWithinAsync(ReportPatience, _site.Time);
@@ -91,8 +91,7 @@ internal sealed class SiteStream(RunningSite running, TransferQueue queue) : IAs
             stored => stored?.Generation == applied.Generation && stored.Position <= applied.Position && stored != applied ? applied : null,
             cancellationToken);
         (_saved, _isConfirmed) = (applied, false);
-        await running.Links.CallAsync(
-            from, SiteCalls.Confirm, new SiteCalls.Place(applied.Generation, applied.Position), cancellationToken); // (6)
+        await running.Links.CallAsync(from, SiteCalls.Confirm, applied.ToPlace(), cancellationToken); // (6)
         _isConfirmed = true;
     }
 
@@ -151,15 +150,14 @@ internal sealed class SiteStream(RunningSite running, TransferQueue queue) : IAs
         bool isAfterExcuse = batch.Body.MarkMs >= _site.Time.GetElapsedTime(started, _excuse.Seen).TotalMilliseconds;
         string? ended = isAfterExcuse ? _excuse.Id : null;
         _open.Enqueue(_latest = TakeAsync(_latest, _abandoned.Token));
-        (_next, _skip) = (asked with { Position = position }, batch.Body.Skip);
+        (_next, _skip) = (asked with { Position = position, Fingerprint = batch.Body.Fingerprint }, batch.Body.Skip);
 
         async Task TakeAsync(Task previous, CancellationToken token)
         {
             await Task.WhenAll(queue.TakeAsync(from, offer, BatchPatience, token), previous); // (4)
             bool isWhole = mark is not null && await running.Comparisons.FindAsync(from.Id, token) is { HoldsBack: false };
-            _applied = isWhole
-                ? _applied! with { Position = position, Complete = mark, EndedExcuse = ended ?? _applied.EndedExcuse }
-                : _applied! with { Position = position };
+            StreamCheckpoint applied = _applied! with { Position = position, Fingerprint = batch.Body.Fingerprint };
+            _applied = isWhole ? applied with { Complete = mark, EndedExcuse = ended ?? applied.EndedExcuse } : applied;
         }
     }
 
