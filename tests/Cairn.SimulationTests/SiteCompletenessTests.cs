@@ -9,6 +9,7 @@ using Cairn.Objects.Records;
 using Cairn.Objects.Sites;
 using Cairn.Objects.Versions;
 using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Disks;
 using Cairn.TestSupport.Simulation.Network;
 using Cairn.TestSupport.Simulation.Sites;
 using Cairn.TestSupport.Simulation.Stores;
@@ -70,6 +71,62 @@ public sealed class SiteCompletenessTests
         await all.AwaitAsync(async () => await SimFederation.ReadAsync(a, Bucket, "old") is null, () => "It never expires.");
         await all.StartAsync();
         Assert.Empty((await SimFederation.StatusOfAsync(a)).Notes);
+    });
+
+    [Theory]
+    [InlineData(24, 0)]
+    [InlineData(-24, 0)]
+    [InlineData(0, 24)]
+    [InlineData(0, -24)]
+    public void Excuse_lasts_until_the_site_is_back_whatever_the_clocks_say(int ownHours, int otherHours) => Run(async (all, a, b) =>
+    {
+        b.Kill(losesPower: true);
+        a.Skew = TimeSpan.FromHours(ownHours);
+        b.Skew = TimeSpan.FromHours(otherHours);
+        Assert.True(await a.AskAsync((_, site) => site.ExcuseAsync(b.Name, default)));
+        await all.World.DelayAsync(TimeSpan.FromSeconds(5));
+        a.Skew = TimeSpan.Zero;
+        Assert.True(await IsExcusedAsync());
+        await b.StartAsync();
+        await all.AwaitAsync(async () => !await IsExcusedAsync(), () => "The excuse never ends.");
+
+        // Neither the next outage nor a restart renews it, but the operator can.
+        await all.World.DelayAsync(TimeSpan.FromSeconds(5));
+        b.Kill(losesPower: true);
+        a.Kill(losesPower: true);
+        await a.StartAsync();
+        await all.World.DelayAsync(TimeSpan.FromSeconds(5));
+        Assert.False(await IsExcusedAsync());
+        Assert.True(await a.AskAsync((_, site) => site.ExcuseAsync(b.Name, default)));
+        Assert.True(await IsExcusedAsync());
+
+        async Task<bool> IsExcusedAsync() =>
+            (await SimFederation.StatusOfAsync(a)).Notes.Any(note => note.Contains("is excused", StringComparison.Ordinal));
+    });
+
+    [Theory]
+    [InlineData(24)]
+    [InlineData(-24)]
+    public void Site_that_dies_while_it_leaves_refuses_writes_for_a_while_whatever_its_clock_says(int hours) => Run(async (all, a, b) =>
+    {
+        b.Kill(losesPower: true);
+        a.Skew = TimeSpan.FromHours(hours);
+        Task leaving = a.AskAsync((_, site) =>
+            Record.ExceptionAsync(() => site.LeaveAsync(TimeSpan.FromSeconds(30), CancellationToken.None).AsTask()));
+        await all.World.DelayAsync(TimeSpan.FromSeconds(5));
+        a.Skew = TimeSpan.Zero;
+        Assert.Equal(ObjectError.SiteQuorumLost, await TryPutAsync());
+        a.Kill(losesPower: true);
+        await Assert.ThrowsAsync<ProcessKilledException>(() => leaving);
+        await a.StartAsync();
+        await all.AwaitAsync(async () => await TryPutAsync() == ObjectError.None, () => "It never takes writes again.");
+
+        await a.StopAsync();
+        await a.StartAsync();
+        Assert.Equal(ObjectError.None, await TryPutAsync());
+
+        async Task<ObjectError> TryPutAsync() =>
+            (await all.PutAsync(a, new PutRequest { Bucket = Bucket, Key = "k" }, all.Contents.Create(8))).Error;
     });
 
     [Fact]
@@ -145,6 +202,38 @@ public sealed class SiteCompletenessTests
         Assert.Equal(await SimFederation.DescribeAsync(a), await SimFederation.DescribeAsync(b));
         Assert.Equal("deleted", Assert.Single(await SimFederation.ConflictsOfAsync(b)).Key);
         Assert.InRange((await StatusOfAsync(a)).Counts.BytesSent, 0, 10_000);
+    });
+
+    /// <param name="lagMs">How long the site outlives the arrival of its last write, which decides what the other has confirmed.</param>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1000)]
+    public void Site_whose_drives_were_rolled_back_resyncs_although_its_log_has_grown_again(int lagMs) => Run(async (all, a, b) =>
+    {
+        a.Kill(losesPower: false);
+        IReadOnlyList<SimDisk> snapshots = a.BackUp();
+        await all.StartAsync();
+        await PutAsync(all, a, "lost");
+        while (await SimFederation.ReadAsync(b, Bucket, "lost") is null)
+        {
+            await all.World.DelayAsync(TimeSpan.FromMilliseconds(1));
+        }
+
+        await all.World.DelayAsync(TimeSpan.FromMilliseconds(lagMs));
+        a.Kill(losesPower: true);
+        all.CutAll();
+        a.Restore(snapshots);
+        await a.StartAsync();
+        for (int number = 0; number < 4; number++)
+        {
+            await PutAsync(all, a, $"new{number}");
+            await all.World.DelayAsync(TimeSpan.FromSeconds(2));
+        }
+
+        all.Network.Faults.Clear();
+        await all.SettleAsync();
+        Assert.Equal(await SimFederation.DescribeAsync(a), await SimFederation.DescribeAsync(b));
+        Assert.NotNull(await SimFederation.ReadAsync(a, Bucket, "lost"));
     });
 
     [Fact]
