@@ -237,6 +237,21 @@ public sealed class SiteCompletenessTests
     });
 
     [Fact]
+    public void Write_that_the_filter_excludes_does_not_travel_with_a_conflicting_one() => Run(async (all, a, b) =>
+    {
+        await SetAsync(a, Bucket, ReplicationRules.Setting, """{"filter": {"maxSize": 100}}""");
+        await all.SettleAsync();
+        all.CutAll();
+        await PutAsync(all, b, "key", 10);
+        await all.World.DelayAsync(TimeSpan.FromSeconds(1));
+        await PutAsync(all, a, "key", 1000);
+        all.Network.Faults.Clear();
+        await all.World.DelayAsync(TimeSpan.FromSeconds(20));
+        Assert.Equal(1000, (await SimFederation.ReadAsync(a, Bucket, "key"))?.Length);
+        Assert.Equal(10, (await SimFederation.ReadAsync(b, Bucket, "key"))?.Length);
+    });
+
+    [Fact]
     public void Lock_reaches_a_copy_that_the_filter_no_longer_sends() => Run(async (all, a, b) =>
     {
         await a.CallAsync(store => store.CreateBucketAsync(new NewBucket("vault") { HasLock = true }, default));

@@ -172,9 +172,11 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
             return version;
         }
 
-        // All objects of an unversioned key have the same id, so a removal may belong to a later one.
+        // All objects of an unversioned key have the same ID, so a removal may belong to a later one, which no run need have seen.
         DateTimeOffset? limit = version.IsUntilEstimated
-            ? all.Where(later => later.Id == version.Id && later.From > version.From).Min(later => (DateTimeOffset?)later.From)
+            ? all.Where(later => later.Id == version.Id && later.From > version.From).Select(later => later.From)
+                .Concat(times[("put", version.Id)].Concat(times[("delete-marker", version.Id)]).Where(time => time > version.Until))
+                .Min(time => (DateTimeOffset?)time)
             : version.Until;
         DateTimeOffset? removal =
             times[("remove", version.Id)].Where(time => time > version.From && !(time > limit)).Min(time => (DateTimeOffset?)time);

@@ -50,8 +50,9 @@ internal sealed class RuleBook(SiteContext site, Membership members)
             !rules.Reaches(to) ? "nothing" : rules.Filter is null ? null : new ReplicationRules { Filter = rules.Filter }.ToJson();
     }
 
+    /// <summary>Conflicting writes travel together, so one excluded write keeps the others back. Each is sent by its own site.</summary>
     public static bool Offers(ReplicationRules rules, SlotState state, SiteMember to) =>
-        rules.Reaches(to) && (rules.Filter is not { } filter || state.Writes.Any(write => filter.Passes(state.Name.Key, write)));
+        rules.Reaches(to) && (rules.Filter is not { } filter || state.Writes.All(write => filter.Passes(state.Name.Key, write)));
 
     /// <summary>A request that shows what the bucket's strategy chooses.</summary>
     public async ValueTask<MergeRequest> RequestAsync(SlotState state, CancellationToken cancellationToken)

@@ -64,4 +64,14 @@ internal sealed class SiteView(SiteOptions options, Func<RunningSite?> findRunni
         findRunning() is not { } running ? "This site has not started yet, so it cannot ask the others for a copy."
         : running.Context.Shares(name.Bucket) ? await running.Losses.FindCopyAsync(name, cancellationToken)
         : null;
+
+    public async ValueTask ResyncAsync(CancellationToken cancellationToken)
+    {
+        // If the site has not started yet, the weekly resync does that.
+        RunningSite? running = findRunning();
+        foreach (SiteMember other in running?.Members.Last.OthersOf(running.Context.Id) ?? [])
+        {
+            await running!.Comparisons.WantAsync(other.Id, cancellationToken);
+        }
+    }
 }

@@ -189,12 +189,15 @@ public sealed class LostVersions
         }
 
         // Other sites may still have the value that it overwrote, which a resync would bring back. A copy of the version itself stays.
-        if (!reverts && version is { Key: { } key, OtherSite: null } && found.Kind != LossKind.Unparsable && Replicas is not null)
+        bool mayReturn = version.OtherSite is not null;
+        if (!reverts && version.Key is { } key && found.Kind != LossKind.Unparsable && Replicas is not null)
         {
-            await Replicas.RememberRemovalAsync(new SlotName(version.Bucket, key, line.Slot), found.Value!, cancellationToken);
+            await Replicas.RememberRemovalAsync(new SlotName(version.Bucket, key, line.Slot), found.Value!, mayReturn, cancellationToken);
         }
 
-        return await ReplaceAsync(line, found.Value!, DraftOf(line.Slot, kept.Value), cancellationToken);
+        string? failure = await ReplaceAsync(line, found.Value!, DraftOf(line.Slot, kept.Value), cancellationToken);
+        await (mayReturn && Replicas?.View is { } view ? view.ResyncAsync(cancellationToken) : ValueTask.CompletedTask);
+        return failure;
     }
 
     private async Task<string?> ReplaceAsync(MissedWrite line, RegisterValue lost, RegisterDraft draft, CancellationToken cancellationToken)

@@ -36,6 +36,10 @@ public sealed class SiteVector
         return IsEmpty ? other : other._latest.Aggregate(this, static (vector, write) => vector.With(write));
     }
 
+    /// <summary>Returns a vector that knows the predecessors of a latest write, but not the write itself.</summary>
+    internal SiteVector Without(Ballot birth) =>
+        new(Array.ConvertAll(_latest, latest => latest.Birth == birth ? latest with { Birth = birth.Previous } : latest));
+
     internal static SiteVector Read(ref ByteReader reader) =>
         ReadIds(ref reader).Aggregate(Empty, static (vector, write) => vector.With(write));
 

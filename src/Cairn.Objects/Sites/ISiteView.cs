@@ -20,4 +20,7 @@ public interface ISiteView
 
     /// <summary>Returns a sentence about a site that has a copy of a version or may have one, or null if none has.</summary>
     ValueTask<string?> FindCopyAsync(SlotName name, CancellationToken cancellationToken);
+
+    /// <summary>Starts a resync with every other site, which brings back what this site has dropped without deleting it.</summary>
+    ValueTask ResyncAsync(CancellationToken cancellationToken);
 }

@@ -382,13 +382,18 @@ public sealed class ReplicaCatalog
     }
 
     /// <summary>Tells the other sites, if there are any, that a null version and all that it replaced are about to be removed.</summary>
-    internal async ValueTask RememberRemovalAsync(SlotName name, RegisterValue value, CancellationToken cancellationToken)
+    /// <param name="name">The version.</param>
+    /// <param name="value">Its record.</param>
+    /// <param name="sparesCopies">Whether only what it replaced is removed at the other sites.</param>
+    /// <param name="cancellationToken">The removal may be recorded.</param>
+    internal async ValueTask RememberRemovalAsync(SlotName name, RegisterValue value, bool sparesCopies, CancellationToken cancellationToken)
     {
         if (name.Slot.IsNull && View is not null && (await _records.FindAsync(cancellationToken)).Demand() is { } site
             && site.Shares(name.Bucket))
         {
-            ObjectError error = await _records.KeepRemovalAsync(ObjectWrites.RemovalOf(site.Id, name, value), cancellationToken);
-            new ObjectResult<bool>(error, true).Demand();
+            SlotState removal = ObjectWrites.RemovalOf(site.Id, name, value);
+            removal = sparesCopies ? removal with { Vector = removal.Vector.Without(value.Birth) } : removal;
+            new ObjectResult<bool>(await _records.KeepRemovalAsync(removal, cancellationToken), true).Demand();
         }
     }
 

@@ -27,6 +27,9 @@ public readonly record struct Ballot(ulong Clock, ulong Incarnation) : IComparab
     /// <summary>The lowest one above.</summary>
     public Ballot Next => Incarnation == ulong.MaxValue ? new(Clock + 1, 0) : new(Clock, Incarnation + 1);
 
+    /// <summary>The ballot directly below this one, which must not be zero.</summary>
+    public Ballot Previous => Incarnation == 0 ? new(Clock - 1, ulong.MaxValue) : new(Clock, Incarnation - 1);
+
     public int CompareTo(Ballot other)
     {
         int byClock = Clock.CompareTo(other.Clock);

@@ -85,6 +85,32 @@ public sealed class UnreadableValueTests
         Assert.All(await Task.WhenAll(all.Sites.Select(site => SimFederation.ReadAsync(site, Bucket, "key"))), Assert.Null);
     });
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Version_given_up_by_force_returns_from_another_site_but_not_its_predecessor(bool isSent) => Run(async (all, a, b) =>
+    {
+        await PutAsync(all, a, Bucket, 10);
+        await all.SettleAsync();
+        if (!isSent)
+        {
+            all.CutAll();
+        }
+
+        await PutAsync(all, a, Bucket, 300_000);
+        await all.World.DelayAsync(TimeSpan.FromSeconds(20));
+        byte[]? content = await SimFederation.ReadAsync(a, Bucket, "key");
+        all.CutAll();
+        string id = await LoseAsync(all, a);
+        Assert.Null(await a.CallAsync(async store => await store.Lost.GiveUpAsync(id, isForced: true, default)));
+
+        all.Network.Faults.Clear();
+        await all.World.DelayAsync(TimeSpan.FromSeconds(20));
+        Assert.All(
+            await Task.WhenAll(all.Sites.Select(site => SimFederation.ReadAsync(site, Bucket, "key"))),
+            read => Assert.Equal(isSent ? content : null, read));
+    });
+
     [Fact]
     public void Unparsable_bucket_stays_at_the_other_site_and_holds_up_no_other_bucket() => Run(async (all, a, b) =>
     {

@@ -60,7 +60,13 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
             }
         }
 
-        Array.ForEach(_sites, site => site.SiteChanges.Clear());
+        for (int site = 0; site < _sites.Length; site++)
+        {
+            // A site also remembers the removal of a version that it has never had, and passes it back after a restore.
+            _sites[site].SiteChanges.Removed.UnionWith(
+                _sites[1 - site].SiteChanges.Removed.Except(_sites[site].View.Versions.Select(version => version.Listed)));
+            _sites[site].SiteChanges.Clear();
+        }
     }
 
     private static SeenVersion? FindNull(BucketView view, string key) => Array.Find(view[key], version => version.IsNull);

@@ -34,6 +34,20 @@ public sealed class BackupHistoryTests
     }
 
     [Fact]
+    public async Task A_deleted_object_stays_deleted_when_a_successor_comes_and_goes_between_two_runs()
+    {
+        BackupBench bench = new(isVersioned: false);
+        bench.Bucket.Write("a", "old");
+        await bench.RunAsync();
+        bench.Bucket.Write("a", content: null);
+        BackupRun listed = await bench.RunAsync(mustList: true);
+        bench.Bucket.Write("a", "brief");
+        bench.Bucket.Write("a", content: null);
+        await bench.RunAsync();
+        Assert.Empty(await bench.ReadAtAsync(listed.Time));
+    }
+
+    [Fact]
     public async Task A_version_from_a_clock_that_was_ahead_does_not_hide_its_successor()
     {
         BackupBench bench = new(isVersioned: true);
