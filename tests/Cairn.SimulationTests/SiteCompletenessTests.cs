@@ -237,6 +237,28 @@ public sealed class SiteCompletenessTests
     });
 
     [Fact]
+    public void Write_after_a_rollback_of_the_drives_and_the_clock_is_kept() => Run(async (all, a, b) =>
+    {
+        a.Kill(losesPower: false);
+        IReadOnlyList<SimDisk> snapshots = a.BackUp();
+        await all.StartAsync();
+        await all.World.DelayAsync(TimeSpan.FromMinutes(1));
+        await PutAsync(all, a, "key");
+        await AwaitAsync(all, b, "key");
+        a.Kill(losesPower: true);
+        all.CutAll();
+        a.Restore(snapshots);
+        a.Skew = TimeSpan.FromSeconds(-50);
+        await a.StartAsync();
+        Content newer = await PutAsync(all, a, "key");
+
+        a.Skew = TimeSpan.Zero;
+        all.Network.Faults.Clear();
+        await all.SettleAsync();
+        Assert.Contains(await SimFederation.ConflictsOfAsync(a), entry => entry.Write.ETag == newer.ETag);
+    });
+
+    [Fact]
     public void Write_that_the_filter_excludes_does_not_travel_with_a_conflicting_one() => Run(async (all, a, b) =>
     {
         await SetAsync(a, Bucket, ReplicationRules.Setting, """{"filter": {"maxSize": 100}}""");

@@ -184,7 +184,8 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
         SharedWrite[] doubted = request.IsDoubted is null ? [] : [.. merged.Writes.Where(write => request.IsDoubted(write))];
         merged = doubted.Length == 0 ? merged : merged with { Writes = [.. merged.Writes.Except(doubted)] };
         SharedWrite? shown = merged.Writes.Count > 1 ? request.Choose(merged.Writes) : merged.Writes.SingleOrDefault();
-        foreach ((SharedWrite write, ConflictReason reason) in ToLog(held, merged, shown, doubted))
+        SharedWrite[] restored = [.. doubted.Union(FindOverruled(site, held, merged))];
+        foreach ((SharedWrite write, ConflictReason reason) in ToLog(held, merged, shown, restored))
         {
             if (!_logged.Contains((write.Id.Birth, write.Amended)))
             {
@@ -219,6 +220,14 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
         : _incoming.Writes.Count > 0 && request.Into is { } into && into != bucket.Id ? MergeOutcome.Namesake
         : !_name.Slot.IsNull && !bucket.ShowsVersions() ? MergeOutcome.BucketMissing
         : null;
+
+    // If another site knows a later write of this site than this site does, the drives have gone back in time. A write that seems to
+    // precede that one may have followed it under a clock that went back too.
+    private SharedWrite[] FindOverruled(SiteIdentity site, HeldSlot held, SlotState merged) =>
+        held.Shown is { Write: { IsDeleteMarker: false } present } && present.Id.Site == site.Id && merged.Find(present.Id.Birth) is null
+        && _incoming.Vector.Latest.Any(latest => latest.Site == site.Id && !held.State.Knows(latest))
+            ? [present]
+            : [];
 
     private IEnumerable<(SharedWrite Write, ConflictReason Reason)> ToLog(
         HeldSlot held, SlotState merged, SharedWrite? shown, SharedWrite[] doubted)
