@@ -57,6 +57,10 @@ internal sealed class Outbox
         {
             _received.UnionWith(difference.Added.Select(added => added.Listed));
         }
+        else if (origin != ChangeOrigin.Lifecycle)
+        {
+            Array.ForEach(difference.Keys, key => _newer.Remove(key));
+        }
 
         if (Arn is null)
         {
@@ -73,11 +77,6 @@ internal sealed class Outbox
         _owed.UnionWith(difference.Added.Where(IsSent).Select(added => added.Listed));
         foreach (string key in difference.Keys)
         {
-            if (origin != ChangeOrigin.Lifecycle)
-            {
-                _newer.Remove(key);
-            }
-
             SeenVersion? current = difference.After.FindCurrent(key);
             if (current?.Listed == difference.Before.FindCurrent(key)?.Listed)
             {
