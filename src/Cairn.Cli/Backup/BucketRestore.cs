@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Cairn.Backup;
 using Cairn.Backup.Format;
 using Cairn.Backup.Runs;
@@ -6,6 +7,7 @@ using Cairn.Cli.Backup.Buckets;
 using Cairn.Cli.Output;
 using Cairn.Client.S3;
 using Cairn.Client.Settings;
+using Cairn.Tables.Backups;
 
 namespace Cairn.Cli.Backup;
 
@@ -85,7 +87,10 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
                 .Where(history => history.Key.Length > 0),
             exists ? target.ListAsync(options.NewPrefix, isFewWanted: false, cancellationToken) : AsyncEnumerable.Empty<S3ListedVersion>(),
             cancellationToken);
-        await Parallel.ForEachAsync(pairs, BackupWorkers.InParallel(cancellationToken), RestoreAsync);
+        await Parallel.ForEachAsync(
+            options.MayRemove ? SkipLeftoversAsync(pairs, cancellationToken) : pairs,
+            BackupWorkers.InParallel(cancellationToken),
+            RestoreAsync);
 
         if (setsUp)
         {
@@ -136,6 +141,48 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
         if (options.Guard.FindRefusal(sourceCount: 0, removesAny ? 1 : 0) is { } refusal)
         {
             throw new BackupException($"The backup has no objects at {BackupTime.Format(options.Time ?? run.Time)}: {refusal}.");
+        }
+    }
+
+    /// <summary>Leaves out the files that a writer of a table may be about to commit.</summary>
+    private async IAsyncEnumerable<KeyPair> SkipLeftoversAsync(
+        IAsyncEnumerable<KeyPair> pairs, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        RestoreLeftovers leftovers = new(ReadTableFileAsync);
+        long keptCount = 0;
+        await foreach (KeyPair pair in pairs.WithCancellation(cancellationToken))
+        {
+            S3ListedVersion? present = pair.Listed is [.., { IsDeleteMarker: false } listed] ? listed : null;
+            if (pair.Saved.LastOrDefault(version => version.IsThereAt(options.Time)) is { IsDeleteMarker: false } saved)
+            {
+                await leftovers.NoteSavedAsync(pair.Key, present is not null && present.ETag != saved.ETag, cancellationToken);
+            }
+            else if (present is not null && await leftovers.MustKeepAsync(pair.Key, cancellationToken))
+            {
+                keptCount++;
+                continue;
+            }
+
+            yield return pair;
+        }
+
+        if (keptCount > 0)
+        {
+            progress.Tell($"note     {keptCount} newer files of tables are kept, because a running write may need them. "
+                + "The tables' maintenance deletes the unused ones after three days.");
+        }
+    }
+
+    /// <summary>An object that cannot be read counts as empty, because the restore must go on to repair it.</summary>
+    private async Task<byte[]?> ReadTableFileAsync(string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await target.FindContentAsync(key, cancellationToken);
+        }
+        catch (RefusedException)
+        {
+            return [];
         }
     }
 

@@ -8,6 +8,8 @@ namespace Cairn.Tables.Catalog;
 /// <summary>Knows the folders that hold the files of a table.</summary>
 internal static partial class TableFiles
 {
+    public const string OwnerFile = "_owner";
+
     public static async Task<List<ListedObject>> ListAsync(ITableStore store, TableState table, CancellationToken cancellationToken)
     {
         List<ListedObject> files = await store.ListAllAsync(StoreKeys.FolderOf(table.Id), cancellationToken);
@@ -23,7 +25,7 @@ internal static partial class TableFiles
     public static async Task<List<ListedObject>> ListOwnedAsync(ITableStore store, TableState table, CancellationToken cancellationToken) =>
         (await ListAsync(store, table, cancellationToken)).FindAll(file => !StoreKeys.IsExternal(file.Key));
 
-    public static string OwnerKeyOf(string location) => StoreKeys.KeyOf(location) + "/_owner";
+    public static string OwnerKeyOf(string location) => $"{StoreKeys.KeyOf(location)}/{OwnerFile}";
 
     /// <summary>Adds a location that Trino has chosen beside the table's own. Its name is random, and never the id of a table.</summary>
     /// <returns>False for any other location.</returns>

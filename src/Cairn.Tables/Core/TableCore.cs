@@ -157,8 +157,9 @@ internal sealed class TableCore
     /// <summary>Commits the files of a statement, or adds them to the session's draft.</summary>
     /// <returns>False if they conflict with a commit since the planned state. They are deleted then.</returns>
     public async Task<bool> TryAddFilesAsync(
-        TableState planned, IReadOnlyList<DataFile> files, CopiedTables? copied, CancellationToken cancellationToken)
+        TableState planned, ChangeResult result, CopiedTables? copied, CancellationToken cancellationToken)
     {
+        IReadOnlyList<DataFile> files = result.Files;
         if (Drafts is not null)
         {
             return await Drafts.TryAddFilesAsync(planned, files, cancellationToken);
@@ -178,6 +179,7 @@ internal sealed class TableCore
             if (newest.Dropped != planned.Dropped
                 || newest.Name != planned.Name
                 || newest.HasUndone(planned)
+                || (result.Extended is { } extended && newest.HasUndone(extended))
                 || SerialCounters.MayRepeat(planned, files, newest)
                 || await RowConflicts.FindAsync(this, planned, planned, files, newest, cancellationToken) is not null)
             {

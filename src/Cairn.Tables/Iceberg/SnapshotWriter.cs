@@ -63,7 +63,7 @@ internal sealed class SnapshotWriter(TableEnvironment parts)
         edit.SetRef(TableMetadata.MainBranch, id);
     }
 
-    /// <summary>A restore of the bucket removes the files that a load or a transaction has written but not committed.</summary>
+    /// <summary>A restore of the bucket by an older release removes the files that a writer has not committed yet.</summary>
     private async Task<DataFile> DemandStoredAsync(DataFile file, CancellationToken cancellationToken)
     {
         if ((await parts.Store.ListAsync(file.Key, "", cancellationToken)).Objects.Count == 0)

@@ -69,7 +69,8 @@ public sealed class TableChanges
             IReadOnlyList<ScanFile> files = FileFilter.Apply(
                 (await _core.ReadFilesAsync(state, cancellationToken)).Scans, state.Metadata.Columns, [new("id", "=", "text", id)]);
             TableState extended = await _core.EnsureColumnsAsync(state, rows, cancellationToken);
-            return new ChangeResult(await _folder.WriteAsync(extended, rows, files, isFlush: false, cancellationToken), 1);
+            IReadOnlyList<DataFile> written = await _folder.WriteAsync(extended, rows, files, isFlush: false, cancellationToken);
+            return new ChangeResult(written, 1) { Extended = extended };
         }, cancellationToken);
     }
 
@@ -196,7 +197,7 @@ public sealed class TableChanges
             }
 
             bool isDone = result.Files.Count == 0
-                || await _core.TryAddFilesAsync(state, result.Files, copied, cancellationToken);
+                || await _core.TryAddFilesAsync(state, result, copied, cancellationToken);
             return isDone ? result.Rows : null;
         }
     }

@@ -63,7 +63,7 @@ internal sealed class TableCreation(TableCore core, QueryPlanner planner)
             await new ChangePlanner(core, planner).PlanAsync(insert, new TableView(table, []), request, cancellationToken),
             cancellationToken));
         if (written.Files.Count > 0
-            && !await core.TryAddFilesAsync(table, written.Files, request.Copied, cancellationToken))
+            && !await core.TryAddFilesAsync(table, written, request.Copied, cancellationToken))
         {
             throw new TableException(TableError.Conflict, "Another request changed the new table before it was filled. Try again.");
         }

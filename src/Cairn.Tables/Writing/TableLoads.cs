@@ -67,14 +67,20 @@ public sealed class TableLoads
             files.AddRange(await last.Files);
         }
 
-        await CommitAsync(planned, files, serials, cancellationToken);
+        await CommitAsync(planned, state, files, serials, cancellationToken);
         return receipt;
 
         // Workers write pieces while the next is read. With unique ids, a piece needs the files of all before it.
         async Task PassOnAsync(RowBatch piece)
         {
             LogObject[] full = [LogObject.Hold(_core.Parts.NewId(), piece, planned.Metadata.SchemaId)];
-            state = await _core.EnsureColumnsAsync(state, full, cancellationToken);
+            TableState extended = await _core.EnsureColumnsAsync(state, full, cancellationToken);
+            if (extended.HasUndone(state))
+            {
+                throw Changed(table);
+            }
+
+            state = extended;
             ArrayBufferWriter<byte>? free = null;
             if (writing.Count == (state.Settings.HasUniqueIds ? 1 : PiecesAtOnce))
             {
@@ -120,7 +126,7 @@ public sealed class TableLoads
             return null;
         }
 
-        await CommitAsync(state, files, new(state.Metadata), cancellationToken);
+        await CommitAsync(state, state, files, new(state.Metadata), cancellationToken);
         return new LoadReceipt(file.Rows, 0, []);
     }
 
@@ -170,15 +176,16 @@ public sealed class TableLoads
         return new LoadReceipt(count, misfitCount, misfits);
     }
 
+    /// <summary>The files need the columns of the extended state, which a restore can undo without undoing the planned one.</summary>
     private async Task CommitAsync(
-        TableState planned, List<DataFile> files, SerialNumbers serials, CancellationToken cancellationToken)
+        TableState planned, TableState extended, List<DataFile> files, SerialNumbers serials, CancellationToken cancellationToken)
     {
         if (files.Count > 0 && await _core.CommitFilesAsync(planned, FileChange.Of(files), Begin, cancellationToken) is null)
         {
             throw Changed(planned.Name);
         }
 
-        MetadataEdit? Begin(TableState newest) => newest.Name == planned.Name
+        MetadataEdit? Begin(TableState newest) => newest.Name == planned.Name && !newest.HasUndone(extended)
             && Folder.KeepsIdsUnique(planned, newest) && !SerialCounters.MayRepeat(planned, files, newest)
                 ? serials.Record(_core.Roots.Edit(newest))
                 : null;

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using Cairn.Backup;
 using Cairn.Backup.Files;
@@ -8,11 +9,13 @@ using Cairn.Cli.Mirror;
 using Cairn.Cli.Remote;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
+using Cairn.FunctionalTests.Damage;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.Hosting;
 using Cairn.Migration;
 using Cairn.Migration.Runs;
 using Cairn.Migration.Servers;
+using Cairn.Tables;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Queries;
@@ -109,6 +112,56 @@ public sealed class TablesCopyTests(S3Server server, OldStore old) : IClassFixtu
         Assert.Equal(1, await CountRowsAsync());
     }
 
+    /// <summary>The restore lists a piece of the import and finds the root unchanged. Its deletes arrive after the commit.</summary>
+    [Fact]
+    public async Task An_import_that_overlaps_a_restore_leaves_a_readable_table()
+    {
+        await using TableService loader = new(PartsOf(_memory) with { WriterBytes = 1 << 20 });
+        await BackUpAsync(DateTimeOffset.UtcNow.AddMinutes(-1), failures: 0);
+
+        await loader.Loads.LoadAsync("t", [], ReadRowsAsync("n", RestoreInPlaceAsync), Token);
+        await ApplyRemovalsAsync();
+
+        Assert.Equal(_rowCount, await CountRowsAsync(_memory));
+    }
+
+    [Fact]
+    public async Task An_import_fails_if_a_restore_takes_its_new_column_away()
+    {
+        await using TableService loader = new(PartsOf(_memory) with { WriterBytes = 1 << 20 });
+        await BackUpAsync(DateTimeOffset.UtcNow.AddMinutes(-1), failures: 0);
+
+        TableException refusal =
+            await Assert.ThrowsAsync<TableException>(() => loader.Loads.LoadAsync("t", [], ReadRowsAsync("added", UndoAsync), Token));
+
+        Assert.Equal(TableError.Conflict, refusal.Error);
+        Assert.Equal(1, await CountRowsAsync(_memory));
+
+        async Task UndoAsync()
+        {
+            await RestoreInPlaceAsync();
+            await ApplyRemovalsAsync();
+            await (await DownloadAsync(_source)).MirrorAsync(_memory, removes: false);
+        }
+    }
+
+    [Fact]
+    public async Task A_restore_removes_newer_tables_and_the_metadata_of_the_commits_that_it_undoes()
+    {
+        await BackUpAsync(DateTimeOffset.UtcNow.AddMinutes(-1), failures: 0);
+        string[] saved = _memory.Keys(StoreKeys.Tables);
+        await _tables.Writes.WriteAsync("newer", [new RowInput("1", null, "{\"n\":1}"u8.ToArray())], null, Token);
+        await _tables.FoldAsync("newer", Token);
+        await FlushRowAsync();
+
+        await RestoreInPlaceAsync();
+
+        MemoryBucket restored = await DownloadAsync(_source);
+        Assert.Single(restored.Keys(StoreKeys.Tables).Select(key => key.Split('/')[1]).Distinct());
+        Assert.DoesNotContain(restored.Keys(StoreKeys.Tables).Except(saved), key => TableRoot.VersionOf(key) > 0);
+        Assert.Equal(1, await CountRowsAsync(restored));
+    }
+
     [Fact]
     public async Task A_migration_under_writes_leaves_a_readable_table_and_can_be_continued()
     {
@@ -161,6 +214,34 @@ public sealed class TablesCopyTests(S3Server server, OldStore old) : IClassFixtu
     {
         await _tables.Writes.WriteAsync("t", [new RowInput($"{++_rowCount}", null, "{\"n\":1}"u8.ToArray())], null, Token);
         await _tables.FoldAsync("t", Token);
+        await PublishAsync();
+    }
+
+    /// <summary>Yields more rows than one piece holds, and ends with an action once a piece has been stored.</summary>
+    private async IAsyncEnumerable<RowInput> ReadRowsAsync(string column, Func<Task> end)
+    {
+        for (int row = 0; row < 300; row++)
+        {
+            yield return new RowInput($"{++_rowCount}".PadLeft(100, '0'), null, Encoding.UTF8.GetBytes($"{{\"{column}\":1}}"));
+        }
+
+        await Waiting.UntilAsync(() => Task.FromResult(_memory.Keys(StoreKeys.Tables).Count(IsData) < 2 ? "No piece is stored." : null));
+        await end();
+
+        static bool IsData(string key) => key.EndsWith(".parquet", StringComparison.Ordinal);
+    }
+
+    private async Task RestoreInPlaceAsync()
+    {
+        await PublishAsync();
+        Assert.Equal(0, await RestoreAsync(time: null, isInPlace: true));
+    }
+
+    private async Task ApplyRemovalsAsync() =>
+        await _memory.DeleteAllAsync(_published.Keys.Except((await DownloadAsync(_source)).Keys("")), Token);
+
+    private async Task PublishAsync()
+    {
         string[] keys = [.. _memory.Keys("")];
         foreach (string key in keys.OrderDescending(StringComparer.Ordinal))
         {
@@ -192,12 +273,12 @@ public sealed class TablesCopyTests(S3Server server, OldStore old) : IClassFixtu
     }
 
     /// <returns>The number of failures.</returns>
-    private async Task<long> RestoreAsync(DateTimeOffset? time)
+    private async Task<long> RestoreAsync(DateTimeOffset? time, bool isInPlace = false)
     {
-        using AdminClient admin = new(Connect(server.Address));
+        using AdminClient admin = new(Connect(isInPlace ? old.Server.Address : server.Address));
         BackupProgress progress = new(_ => { });
         RestoreOptions options = new() { Time = time, IsApplied = true, MayRemove = true };
-        await new BucketRestore(Archive, new RemoteBucket(_target, admin, _bucket, progress.Tell), options, progress)
+        await new BucketRestore(Archive, new RemoteBucket(isInPlace ? _source : _target, admin, _bucket, progress.Tell), options, progress)
             .RunAsync((await Archive.FindNewestRunAsync(Token))!, Token);
         return progress.FailureCount;
     }
@@ -209,19 +290,26 @@ public sealed class TablesCopyTests(S3Server server, OldStore old) : IClassFixtu
         return await Migrator.RunAsync(source, Connect(server.Address), options, this, Token);
     }
 
-    private async Task<int> CountRowsAsync()
+    private async Task<int> CountRowsAsync() => await CountRowsAsync(await DownloadAsync(_target));
+
+    private async Task<MemoryBucket> DownloadAsync(S3Client client)
     {
         MemoryBucket copy = new(TimeProvider.System);
-        await foreach (S3ListedObject listed in new S3Location(_target, _bucket, "").ListAsync(Token))
+        await foreach (S3ListedObject listed in new S3Location(client, _bucket, "").ListAsync(Token))
         {
-            using S3Object found = await _target.GetObjectAsync(_bucket, listed.Key, range: null, Token);
+            using S3Object found = await client.GetObjectAsync(_bucket, listed.Key, range: null, Token);
             byte[] content = new byte[listed.Size];
             await found.Content.ReadExactlyAsync(content, Token);
             await copy.PutAsync(listed.Key, content, PutCondition.None, Token);
         }
 
+        return copy;
+    }
+
+    private static async Task<int> CountRowsAsync(MemoryBucket copy)
+    {
         await using TableService restored = new(PartsOf(copy));
-        QueryPage page = await restored.Queries.QueryAsync(new("SELECT * FROM t", TableAccess.Full), Token);
+        QueryPage page = await restored.Queries.QueryAsync(new("SELECT * FROM t", TableAccess.Full) { Limit = 1000 }, Token);
         Assert.Distinct(page.Rows.Select(row => (string)JsonNode.Parse(row.Span)!["id"]!));
         return page.Rows.Count;
     }
