@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Cairn.Objects.Backups;
 using Cairn.Objects.Changes;
 using Cairn.Objects.Documents;
+using Cairn.Objects.Versions;
 
 namespace Cairn.Delivery.Replication;
 
@@ -139,4 +140,19 @@ public sealed record ReplicationCheckpoint
         : this with { HasMoreHeld = true };
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, ReplicationJson.Default.ReplicationCheckpoint);
+
+    /// <summary>Whether the listing must send a version, even if no rule sends existing objects.</summary>
+    public bool IsDueInListing(ObjectDescription version)
+    {
+        DateTimeOffset written = version.WrittenByClient > version.Birth.Time ? version.WrittenByClient : version.Birth.Time;
+
+        // A restore writes every version again. Its birth then shows when a client wrote it, unless it is an import.
+        if (version.Origin is null && Array.Exists(Lost, period => period.IsRestore && written <= period.To))
+        {
+            return version.Birth.Time >= ListedFrom;
+        }
+
+        // A version that the rules cover anyway may be offered again, which also finds a change by release 0.4.0.
+        return (written < RulesSince ? written : version.WrittenAtLatest) >= ListedFrom;
+    }
 }

@@ -394,7 +394,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         IEnumerable<KeyChange> changes =
             from key in keys
             let covering = rules.Where(rule => rule.Covers(key.Key)).ToArray()
-            let due = key.Where(row => GetWritten(row) >= _state.ListedFrom || covering.Any(rule => rule.SendsExisting)).ToArray()
+            let due = key.Where(row => _state.IsDueInListing(row) || covering.Any(rule => rule.SendsExisting)).ToArray()
             where covering.Length > 0 && due.Length > 0
 
             // The target cannot report the versions behind a delete marker, so every listing would send them again.
@@ -429,12 +429,6 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         Enqueue(checks, since: null, () => _state = _state with { CheckedKey = next });
         _checkAfter = next;
     }
-
-    /// <summary>A restore writes every version again. Its birth then shows when a client wrote it, unless it is an import.</summary>
-    private DateTimeOffset GetWritten(ObjectDescription version) =>
-        version.Origin is null && Array.Exists(_state.Lost, period => period.IsRestore && version.WrittenAtLatest <= period.To)
-            ? version.Birth.Time
-            : version.WrittenAtLatest;
 
     private KeyChange AsListed(KeyChange change) =>
         change with { IsListed = true, Purpose = _state.Overwrites ? KeyPurpose.Overwrite : change.Purpose };

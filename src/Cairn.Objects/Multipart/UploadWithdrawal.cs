@@ -126,6 +126,6 @@ internal sealed class UploadWithdrawal(RegisterQuorum registers)
             ? null
             : VersionRecordCodec.Decode(version, withParts: false).Upload;
 
-    private static RegisterDraft Same(RegisterValue version) => VersionDrafts.Change(
+    private static RegisterDraft Same(RegisterValue version) => VersionDrafts.Rewrite(
         version, VersionRecordCodec.Decode(version, withParts: true));
 }

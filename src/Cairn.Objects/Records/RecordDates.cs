@@ -39,6 +39,9 @@ internal static class RecordDates
     public static DateTimeOffset GetChanged(RegisterValue version) =>
         Find(version.Body.Span, RecordFields.ChangedNumber) ?? VersionRecordCodec.GetWritten(version).Time;
 
+    /// <summary>Returns the time of a write that came after the version's birth, or null if the record shows none.</summary>
+    public static DateTimeOffset? FindLateWrite(RegisterValue version) => Find(version.Body.Span, RecordFields.LateWriteNumber);
+
     /// <summary>Returns the time of the last change by a client if the store has rewritten the version since, or null.</summary>
     public static DateTimeOffset? FindClientChanged(RegisterValue version) => Find(version.Body.Span, RecordFields.ClientChangedNumber);
 
@@ -51,8 +54,16 @@ internal static class RecordDates
             : null;
 
     /// <summary>Returns the fields for a rewrite by the store, which keep the time of the last change by a client.</summary>
-    public static RecordFields KeepClientChanged(RegisterValue version, VersionRecord record) => record.Fields.WithoutLastWrite()
-        .With(RecordFields.ClientChangedNumber, EncodeClientChange(FindClientChanged(record) ?? GetChanged(version), record));
+    public static RecordFields KeepClientChanged(RegisterValue version, VersionRecord record)
+    {
+        RecordFields fields = record.Fields.WithoutLastWrite()
+            .With(RecordFields.ClientChangedNumber, EncodeClientChange(FindClientChanged(record) ?? GetChanged(version), record));
+        return FindLateWrite(version) is { } date ? fields.WithDate(RecordFields.LateWriteNumber, date) : fields;
+    }
+
+    /// <summary>Returns a draft that records the time of its write, unless it is a rewrite by the store.</summary>
+    public static RegisterDraft AddLateWrite(RegisterDraft version, DateTimeOffset now) =>
+        Find(version.Body.Span, RecordFields.ClientChangedNumber) is null ? With(version, RecordFields.LateWriteNumber, now) : version;
 
     /// <summary>Returns a draft that records the present time.</summary>
     /// <param name="space">The kind of record.</param>

@@ -18,7 +18,7 @@ namespace Cairn.Objects.Records;
 internal sealed class RecordFields
 {
     /// <summary>The fields that hold dates. See RecordDates.</summary>
-    public const int CreatedNumber = 14, ChangedNumber = 16, ClientChangedNumber = 44, ExpiredNumber = 48;
+    public const int CreatedNumber = 14, ChangedNumber = 16, ClientChangedNumber = 44, ExpiredNumber = 48, LateWriteNumber = 50;
 
     private const int OriginNumber = 2;
     private const int BirthNumber = 4;
@@ -171,7 +171,8 @@ internal sealed class RecordFields
     public RecordFields WithWritten(Ballot? written) => WithBallot(WrittenNumber, written);
 
     /// <summary>Removes the ballot and the dates of the last write, as every change except re-encoding must.</summary>
-    public RecordFields WithoutLastWrite() => With(ChangedNumber, null).With(ClientChangedNumber, null).WithWritten(null);
+    public RecordFields WithoutLastWrite() =>
+        With(ChangedNumber, null).With(ClientChangedNumber, null).With(LateWriteNumber, null).WithWritten(null);
 
     public RecordFields WithSeenLocks(LockRanks? ranks) => With(SeenLocksNumber, ranks?.Encode());
 

@@ -41,6 +41,9 @@ internal sealed class RecordPieces : IRecordPieces
     public RegisterDraft AddDates(RegisterSpace space, RegisterDraft draft, Ballot stamp) =>
         RecordDates.Add(space, draft, stamp);
 
+    public RegisterDraft AddLateWrite(RegisterSpace space, RegisterDraft draft, DateTimeOffset now) =>
+        space == RegisterSpace.Objects ? RecordDates.AddLateWrite(draft, now) : draft;
+
     public IReadOnlyList<int> GetPartNumbers(RegisterValue version) =>
         VersionRecordCodec.DecodeHead(version.Body.Span).ETag.PartCount == 0
             ? []

@@ -32,17 +32,23 @@ public sealed record ObjectDescription
     /// <summary>Orders the versions of a key. LastModified does not, because a clock may have been wrong.</summary>
     public Ballot Birth { get; init; }
 
-    /// <summary>When its record was last written: with the version, or for other tags or locks.</summary>
+    /// <summary>When its record was last written: with the version, for other tags or locks, or by a drain or healing.</summary>
     public DateTimeOffset Written { get; init; }
 
     /// <summary>The former value of Written if the last write was a key rotation or a transition, and otherwise null.</summary>
     public DateTimeOffset? WrittenBeforeRewrite { get; init; }
 
-    /// <summary>When a client last wrote the version, or changed its tags or locks.</summary>
-    public DateTimeOffset WrittenByClient => WrittenBeforeRewrite ?? Written;
+    /// <summary>The recorded time of the last write that the birth does not show, such as an import or a change of tags.</summary>
+    public DateTimeOffset? WrittenAfterBirth { get; init; }
 
-    /// <summary>Like WrittenByClient, but never before the birth, which keeps its order while the clock is behind.</summary>
-    public DateTimeOffset WrittenAtLatest => WrittenByClient > Birth.Time ? WrittenByClient : Birth.Time;
+    /// <summary>When a client last wrote the version, or changed its tags or locks. Drains and healing do not move it.</summary>
+    /// <remarks>Release 0.4.0 records no such time. Its changes of tags are missed, and its imports have only their ballots.</remarks>
+    public DateTimeOffset WrittenByClient => WrittenAfterBirth ?? (Origin is null ? LastModified : WrittenBeforeRewrite ?? Written);
+
+    /// <summary>No client has written the version since this time, whichever release it used. Drains and healing move it.</summary>
+    /// <remarks>It is never before the birth, which keeps its order while the clock is behind.</remarks>
+    public DateTimeOffset WrittenAtLatest =>
+        (WrittenBeforeRewrite ?? Written) is var written && written > Birth.Time ? written : Birth.Time;
 
     /// <summary>The metadata has the mark of a replica only because a client has copied it. Listings leave this out.</summary>
     public bool HasCopiedMark { get; init; }

@@ -30,6 +30,9 @@ internal sealed record RegisterDraft
     /// </summary>
     public Ballot? OwnBirth { get; init; }
 
+    /// <summary>The draft creates a version that is born with its ballot, and takes over nothing from another value.</summary>
+    public bool IsPlainWrite => !KeepsBirth && OwnBirth is null && Slot is not { IsNull: false } && Data.Count == 0;
+
     /// <summary>Quarantined drives are asked too, even if the others form a quorum.</summary>
     public bool AsksEveryDrive { get; init; }
 

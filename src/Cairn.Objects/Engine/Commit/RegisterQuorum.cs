@@ -304,10 +304,19 @@ internal sealed class RegisterQuorum
     }
 
     // The dates are part of the value, so every coordinator that settles the proposal keeps them.
-    private RegisterDraft AddDates(RegisterKey key, RegisterDraft draft, Ballot ballot) =>
-        draft is { IsRemoval: false, IsSwap: false } && _engine.Clock.DateOf(ballot) is var date && date < ballot.Time
-            ? _engine.Records.AddDates(key.Space, draft, Ballot.At(date) with { Incarnation = ballot.Clock ^ ballot.Incarnation })
-            : draft;
+    private RegisterDraft AddDates(RegisterKey key, RegisterDraft draft, Ballot ballot)
+    {
+        if (draft.IsRemoval || draft.IsSwap)
+        {
+            return draft;
+        }
+
+        DateTimeOffset date = _engine.Clock.DateOf(ballot);
+        RegisterDraft dated = draft.IsPlainWrite ? draft : _engine.Records.AddLateWrite(key.Space, draft, date);
+        return date < ballot.Time
+            ? _engine.Records.AddDates(key.Space, dated, Ballot.At(date) with { Incarnation = ballot.Clock ^ ballot.Incarnation })
+            : dated;
+    }
 
     // A birth that only carries the date is unique, so its writer can still recognize the value under another ballot.
     private Proposal DatedProposalOf(RegisterKey key, RegisterDraft draft, PreparedRegister prepared)

@@ -28,6 +28,9 @@ internal interface IRecordPieces
     /// <summary>Makes a draft record the true time, because its ballot is too far ahead to serve as its date.</summary>
     RegisterDraft AddDates(RegisterSpace space, RegisterDraft draft, Ballot stamp) => draft;
 
+    /// <summary>Makes a draft record the time of its write, which its birth does not show and a write-back would erase.</summary>
+    RegisterDraft AddLateWrite(RegisterSpace space, RegisterDraft draft, DateTimeOffset now) => draft;
+
     /// <summary>The part number of each piece of a version; empty if the version was not uploaded in parts.</summary>
     IReadOnlyList<int> GetPartNumbers(RegisterValue version);
 
