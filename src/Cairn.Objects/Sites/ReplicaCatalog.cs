@@ -386,7 +386,8 @@ public sealed class ReplicaCatalog
     /// <param name="value">Its record.</param>
     /// <param name="sparesCopies">Whether only what it replaced is removed at the other sites.</param>
     /// <param name="cancellationToken">The removal may be recorded.</param>
-    internal async ValueTask RememberRemovalAsync(SlotName name, RegisterValue value, bool sparesCopies, CancellationToken cancellationToken)
+    internal async ValueTask RememberRemovalAsync(
+        SlotName name, RegisterValue value, bool sparesCopies, CancellationToken cancellationToken)
     {
         if (name.Slot.IsNull && View is not null && (await _records.FindAsync(cancellationToken)).Demand() is { } site
             && site.Shares(name.Bucket))

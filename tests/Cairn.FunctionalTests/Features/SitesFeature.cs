@@ -9,7 +9,7 @@ namespace Cairn.FunctionalTests.Features;
 /// Purpose: the other features act at both sites while their link is cut. In each <see cref="Meeting"/>, the sites catch up over a link
 /// that may be slow, and may break once.
 /// </remarks>
-internal sealed class SitesFeature : Feature
+internal sealed class SitesFeature : Feature, IAsyncDisposable
 {
     private const int FilteredBytes = 100_000;
 
@@ -60,8 +60,8 @@ internal sealed class SitesFeature : Feature
     {
         // Chance alone rarely lets both sites change one version.
         (ModelStore one, ModelStore other) = Run.Pick((Home, Twin), (Twin, Home));
-        SeenVersion[] shared =
-            Array.FindAll(one.View.Versions, version => version is { IsMarker: false, IsNull: false } && other.View.Find(version) is not null);
+        SeenVersion[] shared = Array.FindAll(
+            one.View.Versions, version => version is { IsMarker: false, IsNull: false } && other.View.Find(version) is not null);
         if (shared.Length > 0 && one.View.HasObjectLock && Run.Chance(70))
         {
             SeenVersion version = Run.Pick(shared);
@@ -81,7 +81,7 @@ internal sealed class SitesFeature : Feature
 
     public override Task FinishAsync() => MeetAsync();
 
-    public override async ValueTask DisposeAsync() => await Task.WhenAll(_links.Select(link => link.DisposeAsync().AsTask()));
+    public async ValueTask DisposeAsync() => await Task.WhenAll(_links.Select(link => link.DisposeAsync().AsTask()));
 
     public async Task MeetAsync()
     {

@@ -5,7 +5,7 @@ namespace Cairn.FunctionalTests.Features.Model;
 /// Purpose: a step acts as a user would, and then states with a <see cref="Permit"/> what it was allowed to change. Any other change
 /// in either store fails the seed. Every subclass takes part, and each seed has its own instances.
 /// </remarks>
-internal abstract class Feature : IAsyncDisposable
+internal abstract class Feature
 {
     public string Name => GetType().Name[..^nameof(Feature).Length];
 
@@ -52,6 +52,4 @@ internal abstract class Feature : IAsyncDisposable
 
     /// <summary>Checks what the steps have left unchecked.</summary>
     public virtual Task FinishAsync() => Task.CompletedTask;
-
-    public virtual ValueTask DisposeAsync() => ValueTask.CompletedTask;
 }

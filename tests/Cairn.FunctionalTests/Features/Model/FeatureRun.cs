@@ -113,7 +113,7 @@ internal sealed class FeatureRun : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await Task.WhenAll(AllStores.Concat<IAsyncDisposable>(Features).Select(part => part.DisposeAsync().AsTask()));
+        await Task.WhenAll(Features.OfType<IAsyncDisposable>().Concat(AllStores).Select(part => part.DisposeAsync().AsTask()));
         Directory.Delete(Folder, recursive: true);
     }
 

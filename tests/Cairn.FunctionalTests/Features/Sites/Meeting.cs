@@ -142,7 +142,7 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
             changed.Contains(version.Listed) || own.IsRestored || other.IsRestored || own.Written.Contains(version.Listed);
     }
 
-    /// <summary>The conflict log counts as survival only for a version that has met a concurrent write, or an older site's delete.</summary>
+    /// <summary>The conflict log counts as survival only after a concurrent write, or after an older site's delete.</summary>
     private bool NeedsConflictLog(int site, SeenVersion removed) => removed is { IsMarker: false, IsLost: false }
         && (!_sites[1 - site].SiteChanges.Removed.Contains(removed.Listed)
             || (site == 0 && removed.IsLocked && _sites[0].SiteChanges.Relocked.Contains(removed.Listed)));
