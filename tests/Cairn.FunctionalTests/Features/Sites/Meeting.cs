@@ -123,20 +123,24 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
         return new Permit
         {
             Origin = ChangeOrigin.Site,
-            MayAdd = added => there.Find(added) is { } original && (travels(original) || other.Relocked.Contains(added.Listed))
+            MayAdd = added => there.Find(added) is { } original && MaySend(original)
                 && added.Write == original.Write && added.Encryption == original.Encryption
-                && (!own.Deleted.Contains(added.Listed) || other.Relocked.Contains(added.Listed) || other.IsRestored && added.IsLocked),
+                && (!own.Deleted.Contains(added.Listed) || other.Relocked.Contains(added.Listed) || (other.IsRestored && added.IsLocked)),
             MayRemove = removed => other.Removed.Contains(removed.Listed) || (removed.IsNull && FindNull(there, removed.Key) is not null),
 
             // The other site can lift a lock that it has seen. The previous release also deletes in spite of one that it has not.
             MayUnlock = removed => HasOlderSite || !own.Relocked.Contains(removed.Listed),
             MayAmend = amended => there.Find(amended) is { } theirs && here.Find(amended) is { } ours
                 && (amended.Tags == ours.Tags || (amended.Tags == theirs.Tags && MayHaveSent(other.Retagged, amended)))
-                && (amended.IsHeld == ours.IsHeld || (amended.IsHeld == theirs.IsHeld && MayHaveSent(other.Relocked, amended)))
+                && (amended.IsHeld == ours.IsHeld || (amended.IsHeld == theirs.IsHeld && MayHaveSent(other.Reheld, amended)))
                 && (amended.RetainUntil == ours.RetainUntil || amended.RetainUntil == theirs.RetainUntil),
             MayReplace = false,
             MayChangeSettings = true,
         };
+
+        // The previous release sends an excluded write together with one that is in conflict with it.
+        bool MaySend(SeenVersion version) =>
+            travels(version) || (site == 0 && HasOlderSite && version.IsNull && FindNull(here, version.Key) is not null);
 
         bool MayHaveSent(HashSet<S3ListedVersion> changed, SeenVersion version) =>
             changed.Contains(version.Listed) || own.IsRestored || other.IsRestored || own.Written.Contains(version.Listed);
@@ -178,7 +182,7 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
         {
             SeenVersion? now = after.Find(old);
             bool keepsTags = own.Retagged.Contains(old.Listed) && !other.Retagged.Contains(old.Listed);
-            bool keepsHold = own.Relocked.Contains(old.Listed) && !other.Relocked.Contains(old.Listed);
+            bool keepsHold = own.Reheld.Contains(old.Listed) && !other.Reheld.Contains(old.Listed);
             Assert.True(
                 now is null || ((!keepsTags || now.Tags == old.Tags) && (!keepsHold || now.IsHeld == old.IsHeld)),
                 $"{_sites[site]}: the change to {old} is undone.");

@@ -18,6 +18,9 @@ internal sealed class SiteChanges
     /// <summary>The versions whose locks have changed here since the last meeting.</summary>
     public HashSet<S3ListedVersion> Relocked { get; } = [];
 
+    /// <summary>Those of them whose legal hold has changed.</summary>
+    public HashSet<S3ListedVersion> Reheld { get; } = [];
+
     /// <summary>The versions that were written here since the last meeting.</summary>
     public HashSet<S3ListedVersion> Written { get; } = [];
 
@@ -50,6 +53,7 @@ internal sealed class SiteChanges
         {
             SeenVersion old = difference.Before.Find(amended)!;
             Retagged.UnionWith(old.Tags == amended.Tags ? [] : [amended.Listed]);
+            Reheld.UnionWith(old.IsHeld == amended.IsHeld ? [] : [amended.Listed]);
             Relocked.UnionWith((old.IsHeld, old.RetainUntil) == (amended.IsHeld, amended.RetainUntil) ? [] : [amended.Listed]);
         }
 
@@ -68,7 +72,7 @@ internal sealed class SiteChanges
 
     public void Clear()
     {
-        Array.ForEach([Deleted, Retagged, Relocked, Written], changes => changes.Clear());
+        Array.ForEach([Deleted, Retagged, Relocked, Reheld, Written], changes => changes.Clear());
         Expiries.Clear();
         (IsRestored, HasExcuse) = (false, false);
     }
