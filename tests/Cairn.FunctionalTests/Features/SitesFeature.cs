@@ -61,7 +61,7 @@ internal sealed class SitesFeature : Feature, IAsyncDisposable
         // Chance alone rarely lets both sites change one version.
         (ModelStore one, ModelStore other) = Run.Pick((Home, Twin), (Twin, Home));
         SeenVersion[] shared = Array.FindAll(
-            one.View.Versions, version => version is { IsMarker: false, IsNull: false } && other.View.Find(version) is not null);
+            one.View.Versions, version => version is { IsMarker: false, IsNull: false } && other.View.Find(version) is { IsLocked: false });
         if (shared.Length > 0 && one.View.HasObjectLock && Run.Chance(70))
         {
             SeenVersion version = Run.Pick(shared);
