@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Cairn.FunctionalTests.Features;
 
-/// <summary>Seeds of the model of all features that have found faults. <see cref="FreshSeedTests"/> is the long run.</summary>
+/// <summary>Some seeds of the model of all features, none with an older release. <see cref="FreshSeedTests"/> is the long run.</summary>
 [Trait("suite", "slow")]
 public sealed class FixedSeedTests
 {
