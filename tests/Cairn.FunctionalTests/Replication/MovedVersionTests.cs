@@ -1,7 +1,6 @@
 using Cairn.Client.S3;
 using Cairn.Delivery.Replication;
 using Cairn.FunctionalTests.Damage;
-using Cairn.Objects;
 using Cairn.Objects.Versions;
 using Cairn.TestSupport.Drives;
 using Xunit;
