@@ -75,7 +75,8 @@ internal sealed class BucketReader(FeatureRun run, ModelStore store, string buck
         }
 
         Task<S3Object> OpenAsync(HttpMethod method) => store.Client.OpenObjectAsync(
-            new S3Request(method, bucket, listed.Key).With("versionId", listed.Id).WithHeaders(headers), default);
+            new S3Request(method, bucket, listed.Key).With("versionId", listed.Id).WithHeaders([.. headers, new("If-Match", listed.ETag)]),
+            default);
     }
 
     private async Task<SeenVersion> DescribeAsync(S3ListedVersion listed, S3Object read)

@@ -1,3 +1,4 @@
+using System.Net;
 using Cairn.Client.Admin;
 using Cairn.Client.Admin.Sites;
 using Cairn.Client.S3;
@@ -38,7 +39,8 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
                     return FindDisagreement(await Task.WhenAll(_sites.Select(site =>
                         new BucketReader(run, site, FeatureRun.Bucket).ReadAsync(site.View, Permit.Nothing))));
                 }
-                catch (S3Exception changing) when (changing.Code is "NoSuchVersion" or "NoSuchKey" or "NoSuchBucket" or "MethodNotAllowed")
+                catch (S3Exception changing) when (changing.Status
+                    is HttpStatusCode.NotFound or HttpStatusCode.MethodNotAllowed or HttpStatusCode.PreconditionFailed)
                 {
                     return changing.Message;
                 }
@@ -57,6 +59,7 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
             foreach (SeenVersion loser in differences[site].Removed.Where(removed => NeedsConflictLog(site, removed)))
             {
                 Assert.True(await IsLoggedAsync(loser), $"{_sites[site]}: {loser} is neither a version nor in a conflict log.");
+                _sites[site].SiteChanges.HiddenLosers.UnionWith(travels(loser) ? [] : [loser.Listed]);
             }
         }
 
@@ -123,9 +126,11 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
         return new Permit
         {
             Origin = ChangeOrigin.Site,
-            MayAdd = added => there.Find(added) is { } original && MaySend(original)
+
+            // A delete of the winner does not cover a write that the deleting site has never seen.
+            MayAdd = added => own.HiddenLosers.Contains(added.Listed) || (there.Find(added) is { } original && MaySend(original)
                 && added.Write == original.Write && added.Encryption == original.Encryption
-                && (!own.Deleted.Contains(added.Listed) || other.Relocked.Contains(added.Listed) || (other.IsRestored && added.IsLocked)),
+                && (!own.Deleted.Contains(added.Listed) || HasUnseenLock(added.Listed))),
             MayRemove = removed => other.Removed.Contains(removed.Listed) || (removed.IsNull && FindNull(there, removed.Key) is not null),
 
             // The other site can lift a lock that it has seen. The previous release also deletes in spite of one that it has not.
@@ -141,6 +146,9 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
         // The previous release sends an excluded write together with one that is in conflict with it.
         bool MaySend(SeenVersion version) =>
             travels(version) || (site == 0 && HasOlderSite && version.IsNull && FindNull(here, version.Key) is not null);
+
+        bool HasUnseenLock(S3ListedVersion version) => other.Relocked.Contains(version)
+            || ((own.IsRestored || other.IsRestored) && own.EverRelocked.Union(other.EverRelocked).Contains(version));
 
         bool MayHaveSent(HashSet<S3ListedVersion> changed, SeenVersion version) =>
             changed.Contains(version.Listed) || own.IsRestored || other.IsRestored || own.Written.Contains(version.Listed);

@@ -21,6 +21,12 @@ internal sealed class SiteChanges
     /// <summary>Those of them whose legal hold has changed.</summary>
     public HashSet<S3ListedVersion> Reheld { get; } = [];
 
+    /// <summary>The versions whose locks have ever changed here. A restored site may not know of that.</summary>
+    public HashSet<S3ListedVersion> EverRelocked { get; } = [];
+
+    /// <summary>The null versions that have lost a conflict here, and that the filter keeps from the other site.</summary>
+    public HashSet<S3ListedVersion> HiddenLosers { get; } = [];
+
     /// <summary>The versions that were written here since the last meeting.</summary>
     public HashSet<S3ListedVersion> Written { get; } = [];
 
@@ -49,6 +55,7 @@ internal sealed class SiteChanges
 
         Deleted.UnionWith(removed);
         Written.UnionWith(added);
+        HiddenLosers.RemoveWhere(loser => Array.Exists(removed, gone => (gone.Key, gone.Id) == (loser.Key, loser.Id)));
         foreach (SeenVersion amended in difference.Amended)
         {
             SeenVersion old = difference.Before.Find(amended)!;
@@ -57,6 +64,7 @@ internal sealed class SiteChanges
             Relocked.UnionWith((old.IsHeld, old.RetainUntil) == (amended.IsHeld, amended.RetainUntil) ? [] : [amended.Listed]);
         }
 
+        EverRelocked.UnionWith(Relocked);
         foreach (SeenVersion marker in difference.Added.Where(marker => origin == ChangeOrigin.Lifecycle && !marker.IsNull))
         {
             Expiries[marker.Listed] = difference.Before[marker.Key][0].Listed;
