@@ -12,6 +12,9 @@ public sealed record KeyChange(string Key, string[] Versions, bool HasRemoval)
     /// <summary>The time of the last removal that the change log reports, or null. A listing knows no such time.</summary>
     public DateTimeOffset? RemovedAt { get; init; }
 
+    /// <summary>The time of the last write that the change log reports, or null. Earlier writes of the key precede it there.</summary>
+    public DateTimeOffset? WrittenAt { get; init; }
+
     public KeyPurpose Purpose { get; init; }
 
     /// <summary>A comparison of the buckets has named the key, so a copy that seems complete must also be readable.</summary>
@@ -23,6 +26,7 @@ public sealed record KeyChange(string Key, string[] Versions, bool HasRemoval)
         Versions = [.. changes.SelectMany(change => change.Versions).Distinct()],
         HasRemoval = changes.Any(change => change.HasRemoval),
         IsListed = changes.Any(change => change.IsListed),
+        WrittenAt = changes.Max(change => change.WrittenAt),
         RemovedAt = changes.Max(change => change.RemovedAt),
     };
 }

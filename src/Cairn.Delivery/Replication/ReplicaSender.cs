@@ -182,7 +182,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         {
             await DeleteAsync(attempt, isMarked: current is not null, cancellationToken);
         }
-        else if (attempt.Change.HasRemoval || attempt.Overwrites || hasCurrentNull)
+        else if (attempt.Change.HasRemoval || attempt.Overwrites || hasCurrentNull || IsOvertaken(attempt, versions, current))
         {
             // The stamp of a null version is only a time, which can be earlier than the stamp of the version that it replaced.
             await CopyAsync(attempt, current, mayGoBack: true, cancellationToken);
@@ -207,6 +207,12 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
             query = query with { ContinuationToken = page.ContinuationToken };
         }
     }
+
+    /// <summary>Whether an older version is now on top at the target, and no later change will send the current one.</summary>
+    /// <remarks>The older version has changed its tags, or has come late from another site or a migration.</remarks>
+    private static bool IsOvertaken(Attempt attempt, List<ObjectDescription> sent, ObjectDescription current) =>
+        attempt.Outcome.Arrived.Count > 0 && !sent.Contains(current)
+        && (attempt.Change.IsListed || current.WrittenByClient < attempt.Change.WrittenAt);
 
     private static long ComputeMemoryBytes(long bytesPerSecond, NodeSizing sizing)
     {

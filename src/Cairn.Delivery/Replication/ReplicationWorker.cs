@@ -351,7 +351,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
             {
                 changes.Add(one.IsRemoval
                     ? new(one.Key, [], HasRemoval: true) { RemovedAt = one.Ballot.Time }
-                    : new(one.Key, [one.Version.ToString()], HasRemoval: false));
+                    : new(one.Key, [one.Version.ToString()], HasRemoval: false) { WrittenAt = one.Time });
             }
         }
 

@@ -131,7 +131,10 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
             MayAdd = added => own.HiddenLosers.Contains(added.Listed) || (there.Find(added) is { } original && MaySend(original)
                 && added.Write == original.Write && added.Encryption == original.Encryption
                 && (!own.Deleted.Contains(added.Listed) || HasUnseenLock(added.Listed))),
-            MayRemove = removed => other.Removed.Contains(removed.Listed) || (removed.IsNull && FindNull(there, removed.Key) is not null),
+
+            // A null version can lose a conflict. If the filter holds the winner back, it goes only when the winner is deleted.
+            MayRemove = removed => other.Removed.Contains(removed.Listed) || (removed.IsNull && (FindNull(there, removed.Key) is not null
+                || other.Deleted.Any(winner => (winner.Key, winner.Id) == (removed.Key, removed.Listed.Id)))),
 
             // The other site can lift a lock that it has seen. The previous release also deletes in spite of one that it has not.
             MayUnlock = removed => HasOlderSite || !own.Relocked.Contains(removed.Listed),

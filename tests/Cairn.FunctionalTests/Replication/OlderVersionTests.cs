@@ -1,0 +1,33 @@
+using Cairn.Client.S3;
+using Xunit;
+using static Cairn.FunctionalTests.Replication.ReplicatedPair;
+
+namespace Cairn.FunctionalTests.Replication;
+
+/// <summary>A version that changes or arrives after its successor must not become the current one at the target.</summary>
+public sealed class OlderVersionTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task The_current_version_follows_an_older_one_whose_tags_have_changed()
+    {
+        await using ReplicatedPair pair = await StartAsync(isVersioned: true);
+        await PutAsync(pair.Source, "key", "older");
+        S3ListedVersion older = await pair.Source.Client.ListVersionsAsync(Bucket, "", 1, Token).SingleAsync(Token);
+        await PutAsync(pair.Source, "key", "current");
+
+        // A new target may find the last writes before it in the change log, so it first reads past them.
+        await ConnectAsync(pair.Source, pair.Target, "<Filter><Prefix>first</Prefix></Filter>");
+        await PutAsync(pair.Source, "first", "new");
+        await WaitForAsync(pair.Target, "first=new");
+        await ConnectAsync(pair.Source, pair.Target, "");
+        await PutAsync(pair.Source, "other", "new");
+        await WaitForAsync(pair.Target, "first=new other=new");
+
+        byte[] tags = "<Tagging><TagSet><Tag><Key>a</Key><Value>b</Value></Tag></TagSet></Tagging>"u8.ToArray();
+        using HttpResponseMessage tagged = await pair.Source.Client.SendRequestAsync(
+            new S3Request(HttpMethod.Put, Bucket, "key") { Body = tags }.With("tagging", "").With("versionId", older.Id), Token);
+        await WaitForAsync(pair.Target, "first=new key=current other=new");
+    }
+}
