@@ -51,9 +51,9 @@ public sealed class LostVersions
 
     internal ReplicaCatalog? Replicas { private get; init; }
 
-    private SiteRepair FromSites => new(_engine, Replicas!.Reader, Replicas.Parity);
+    private SiteRepair FromSites => new(_engine, Replicas!.Reader, Replicas.Parity, Keys);
 
-    /// <summary>Whether another site has a record of the bytes that this site stores for a version.</summary>
+    /// <summary>Whether another site has a record of the same write.</summary>
     public async ValueTask<bool> HasCopyAsync(SlotName name, ISlotSource source, CancellationToken cancellationToken) =>
         await FromSites.FindAsync(name, source, cancellationToken) is not null;
 

@@ -1,40 +1,53 @@
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
+using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
 using Cairn.Objects.Sites;
 using Cairn.Objects.Swaps;
+using Cairn.Objects.Versions;
 
 namespace Cairn.Objects.Healing;
 
 /// <summary>Replaces the lost data of a version with that of another site's copy.</summary>
 /// <remarks>
 /// Invariant: the version keeps its own record, against which the bytes are checked. For its readers, nothing has changed.
+/// If both sites have imported the version and encrypted it themselves, it takes over the other site's data key.
 /// Failure: IOException.
 /// </remarks>
-internal sealed class SiteRepair(StoreEngine engine, SlotReader reader, ExtraParity parity)
+internal sealed class SiteRepair(StoreEngine engine, SlotReader reader, ExtraParity parity, ObjectKeys? keys)
 {
     /// <returns>Whether the version has new data.</returns>
     public async ValueTask<bool> TryAsync(SlotName name, ISlotSource source, CancellationToken cancellationToken)
     {
-        if (await FindAsync(name, source, cancellationToken) is not { } held
+        if (await FindAsync(name, source, cancellationToken) is not var (held, copy)
             || await new LossProbe(engine).FindLossAsync(held.Register, held.Value, cancellationToken)
                 is not (LossKind.Lost or LossKind.Corrupt))
         {
             return false;
         }
 
+        SharedWrite stored = copy.ContentId == held.Write.ContentId ? held.Write : copy;
         await using StagedWrite staged = new(engine.Data, held.Register, held.Value.Birth);
-        if (!await new WriteTransfer(engine, reader, source, name, held.Write).TryFillAsync(staged, cancellationToken))
+        if (!await new WriteTransfer(engine, reader, source, name, stored).TryFillAsync(staged, cancellationToken))
         {
             return false;
         }
 
-        RecordFields fields = held.Record.Fields
-            .WithEncryption(held.Write.Record.Fields.Encryption).WithWritten(VersionRecordCodec.GetWritten(held.Value));
+        SealedKey? key = stored.Record.Fields.Encryption;
+        if (keys is not null && ReferenceEquals(stored, copy))
+        {
+            new ObjectResult<bool>(await keys.AdoptAsync(held.Register, key, cancellationToken), true).Demand();
+        }
+
+        VersionRecord record = held.Record with
+        {
+            Parts = stored.Record.Parts,
+            Fields = held.Record.Fields.WithEncryption(key).WithWritten(VersionRecordCodec.GetWritten(held.Value)),
+        };
         Lineage? lineage = ReferenceEquals(held.Lineage, Lineage.None) ? null : held.Lineage;
-        RegisterDraft draft = staged.DraftOf(name.Slot, held.Write with { Record = held.Record with { Fields = fields } }, lineage) with
+        RegisterDraft draft = staged.DraftOf(name.Slot, held.Write with { Record = record }, lineage) with
         {
             OwnBirth = null, KeepsBirth = true, IsSwap = true,
         };
@@ -56,8 +69,9 @@ internal sealed class SiteRepair(StoreEngine engine, SlotReader reader, ExtraPar
         return true;
     }
 
-    /// <summary>Returns this site's write if the source has a record of the same stored bytes.</summary>
-    public async ValueTask<HeldWrite?> FindAsync(SlotName name, ISlotSource source, CancellationToken cancellationToken)
+    /// <summary>Returns this site's write and the source's copy of it, or null if the source has none.</summary>
+    public async ValueTask<(HeldWrite Held, SharedWrite Copy)?> FindAsync(
+        SlotName name, ISlotSource source, CancellationToken cancellationToken)
     {
         BucketDescription? bucket = await reader.FindBucketAsync(name.Bucket, cancellationToken);
         if (await reader.ReadValueAsync(bucket, name, withInline: false, cancellationToken) is not { } value
@@ -67,6 +81,7 @@ internal sealed class SiteRepair(StoreEngine engine, SlotReader reader, ExtraPar
         }
 
         HeldWrite held = new(0, RegisterNames.OfObject(bucket!.Id, name.Key), value);
-        return (await source.ReadStateAsync(name, cancellationToken)).Find(value.Birth)?.ContentId == held.Write.ContentId ? held : null;
+        SlotState state = await source.ReadStateAsync(name, cancellationToken);
+        return state.Find(value.Birth) is { } copy && (copy.ETag, copy.Size) == (held.Write.ETag, held.Write.Size) ? (held, copy) : null;
     }
 }

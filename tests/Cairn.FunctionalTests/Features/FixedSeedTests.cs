@@ -9,4 +9,8 @@ public sealed class FixedSeedTests
 {
     [Fact]
     public Task Features_that_meet_lose_nothing() => new FeatureSweep().RunAsync([4, 5, 12, 15, 23, 55]);
+
+    /// <summary>A version is lost at one site, and the other site migrates and encrypts it again.</summary>
+    [Fact]
+    public Task A_site_heals_from_a_copy_with_other_ciphertext() => new FeatureSweep("Sites").RunAsync([9100455]);
 }

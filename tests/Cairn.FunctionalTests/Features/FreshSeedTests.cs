@@ -16,7 +16,7 @@ public sealed class FreshSeedTests
     public async Task Every_pair_of_features_loses_nothing()
     {
         int count = int.Parse(Environment.GetEnvironmentVariable("CAIRN_FEATURE_SEEDS") ?? $"{DefaultSeeds}", CultureInfo.InvariantCulture);
-        FeatureSweep sweep = new();
+        FeatureSweep sweep = new((Environment.GetEnvironmentVariable("CAIRN_FEATURES") ?? "").Split(','));
         await sweep.RunAsync(Enumerable.Range(0, count).Select(index => FreshSeeds.First + (ulong)index));
         Assert.True(
             count < DefaultSeeds || sweep.MissingPairs.Length == 0, $"No seed has covered {string.Join(", ", sweep.MissingPairs)}.");

@@ -14,17 +14,17 @@ internal sealed class FeatureRun : IAsyncDisposable
 
     private const int MaxShownWarnings = 15;
 
-    /// <summary>The features that every seed has.</summary>
-    private static readonly string[] Required = ["Objects", .. (Environment.GetEnvironmentVariable("CAIRN_FEATURES") ?? "").Split(',')];
-
     private readonly Random _random;
     private readonly ConcurrentQueue<string> _history = [];
 
-    public FeatureRun(ulong seed)
+    /// <param name="seed">Decides everything that the model does.</param>
+    /// <param name="required">The names of features that are enabled in any case.</param>
+    public FeatureRun(ulong seed, string[] required)
     {
         _random = new Random((int)(seed % int.MaxValue));
         int percent = Pick(20, 35, 50);
-        Features = [.. Feature.CreateAll().Where(feature => Chance(percent) || Required.Contains(feature.Name))];
+        Features =
+            [.. Feature.CreateAll().Where(feature => Chance(percent) || feature is ObjectsFeature || required.Contains(feature.Name))];
         Array.ForEach(Features, feature => feature.Run = this);
         MasterKeys = new MasterKeyList(Path.Combine(Folder, "master-keys"));
         Home = new ModelStore(this, "home");

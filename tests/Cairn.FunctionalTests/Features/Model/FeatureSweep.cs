@@ -5,7 +5,8 @@ using Xunit;
 namespace Cairn.FunctionalTests.Features.Model;
 
 /// <summary>Runs seeds, and counts for each pair of features the passing seeds in which both have done something.</summary>
-internal sealed class FeatureSweep
+/// <param name="required">The names of features that every seed has.</param>
+internal sealed class FeatureSweep(params string[] required)
 {
     /// <summary>A seed mostly waits for the periods of background jobs.</summary>
     private const int ConcurrentSeeds = 8;
@@ -45,7 +46,7 @@ internal sealed class FeatureSweep
 
     private async Task RunAsync(ulong seed)
     {
-        FeatureRun run = new(seed);
+        FeatureRun run = new(seed, required);
         Exception? failure = await Record.ExceptionAsync(() => run.RunAsync().WaitAsync(SeedLimit));
         string history = string.Join('\n', run.AllStores.Select(store => $"{store} {store.View}").Prepend(run.Describe()));
         Exception? unclean = await Record.ExceptionAsync(() => run.DisposeAsync().AsTask().WaitAsync(SeedLimit));

@@ -58,8 +58,11 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
             CheckOwnChanges(site);
             foreach (SeenVersion loser in differences[site].Removed.Where(removed => NeedsConflictLog(site, removed)))
             {
-                Assert.True(await IsLoggedAsync(loser), $"{_sites[site]}: {loser} is neither a version nor in a conflict log.");
-                _sites[site].SiteChanges.HiddenLosers.UnionWith(travels(loser) ? [] : [loser.Listed]);
+                bool isKnown = await IsLoggedAsync(_sites[1 - site], loser);
+                Assert.True(
+                    isKnown || await IsLoggedAsync(_sites[site], loser),
+                    $"{_sites[site]}: {loser} is neither a version nor in a conflict log.");
+                _sites[site].SiteChanges.HiddenLosers.UnionWith(isKnown ? [] : [loser.Listed]);
             }
         }
 
@@ -128,9 +131,10 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
             Origin = ChangeOrigin.Site,
 
             // A delete of the winner does not cover a write that the deleting site has never seen.
-            MayAdd = added => own.HiddenLosers.Contains(added.Listed) || (there.Find(added) is { } original && MaySend(original)
-                && added.Write == original.Write && added.Encryption == original.Encryption
-                && (!own.Deleted.Contains(added.Listed) || HasUnseenLock(added.Listed))),
+            MayAdd = added => own.HiddenLosers.Union(other.HiddenLosers).Contains(added.Listed)
+                || (there.Find(added) is { } original && MaySend(original)
+                    && added.Write == original.Write && added.Encryption == original.Encryption
+                    && (!own.Deleted.Contains(added.Listed) || HasUnseenLock(added.Listed))),
 
             // A null version can lose a conflict. If the filter holds the winner back, it goes only when the winner is deleted.
             MayRemove = removed => other.Removed.Contains(removed.Listed) || (removed.IsNull && (FindNull(there, removed.Key) is not null
@@ -162,26 +166,19 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
         && (!_sites[1 - site].SiteChanges.Removed.Contains(removed.Listed)
             || (site == 0 && removed.IsLocked && _sites[0].SiteChanges.Relocked.Contains(removed.Listed)));
 
-    private async Task<bool> IsLoggedAsync(SeenVersion loser)
+    private async Task<bool> IsLoggedAsync(ModelStore site, SeenVersion loser)
     {
-        foreach (ModelStore site in _sites)
+        using AdminClient owner = new(site.Owner);
+        ConflictReport? entry = (await owner.ListConflictsAsync(FeatureRun.Bucket, "", default)).Conflicts
+            .FirstOrDefault(entry => entry.Key == loser.Key && entry.Kept.Etag == loser.Listed.ETag.Trim('"'));
+        if (entry is null || loser.Encryption == SeenVersion.CustomerKey)
         {
-            using AdminClient owner = new(site.Owner);
-            foreach (ConflictReport entry in (await owner.ListConflictsAsync(FeatureRun.Bucket, "", default)).Conflicts
-                .Where(entry => entry.Key == loser.Key && entry.Kept.Etag == loser.Listed.ETag.Trim('"')))
-            {
-                if (loser.Encryption == SeenVersion.CustomerKey)
-                {
-                    return true;
-                }
-
-                using MemoryStream content = new();
-                await owner.ReadConflictAsync(entry.Bucket, entry.Key, entry.Kept.Id, content, default);
-                return content.ToArray().SequenceEqual(run.Contents[loser.Write!.Value]);
-            }
+            return entry is not null;
         }
 
-        return false;
+        using MemoryStream content = new();
+        await owner.ReadConflictAsync(entry.Bucket, entry.Key, entry.Kept.Id, content, default);
+        return content.ToArray().SequenceEqual(run.Contents[loser.Write!.Value]);
     }
 
     /// <summary>A change that the other site has not contradicted stands.</summary>

@@ -24,7 +24,7 @@ internal sealed class SiteChanges
     /// <summary>The versions whose locks have ever changed here. A restored site may not know of that.</summary>
     public HashSet<S3ListedVersion> EverRelocked { get; } = [];
 
-    /// <summary>The null versions that have lost a conflict here, and that the filter keeps from the other site.</summary>
+    /// <summary>The null versions that have lost a conflict here without reaching the other site.</summary>
     public HashSet<S3ListedVersion> HiddenLosers { get; } = [];
 
     /// <summary>The versions that were written here since the last meeting.</summary>
