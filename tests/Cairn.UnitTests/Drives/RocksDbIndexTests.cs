@@ -3,6 +3,7 @@ using Cairn.Drives;
 using Cairn.Drives.Index;
 using Cairn.Drives.Index.Log;
 using Cairn.Drives.Index.RocksDb;
+using Cairn.Drives.Index.RocksDb.Tables;
 using Cairn.Drives.Os;
 using Cairn.TestSupport.Drives;
 using Xunit;
@@ -99,7 +100,7 @@ public sealed class RocksDbIndexTests
     }
 
     [Fact]
-    public async Task Manifest_that_has_lost_any_of_its_end_is_damage_and_no_file_changes()
+    public async Task Manifest_that_has_lost_a_table_at_its_end_is_damage_and_no_file_changes()
     {
         await using RocksDbIndexFixture fixture = await RocksDbIndexFixture.StartAsync();
         await fixture.ReopenAsync();
@@ -108,9 +109,17 @@ public sealed class RocksDbIndexTests
         string manifest = Assert.Single(Directory.GetFiles(fixture.Folder, "MANIFEST-*"));
         byte[] whole = await File.ReadAllBytesAsync(manifest, TestContext.Current.CancellationToken);
         string[] files = Directory.GetFiles(fixture.Folder);
+        HashSet<long> tables = [.. Manifest.Read(manifest).Tables.Keys];
         for (int length = whole.Length - 1; length >= 0; length -= 23)
         {
             await File.WriteAllBytesAsync(manifest, whole[..length], TestContext.Current.CancellationToken);
+
+            // If the close has canceled a compaction, the last record only holds a log number, without which nothing is lost.
+            if (tables.SetEquals(Manifest.Read(manifest).Tables.Keys))
+            {
+                continue;
+            }
+
             DriveIoException fault = await Assert.ThrowsAsync<DriveIoException>(async () => await fixture.OpenAsync(RocksDbMode.Open));
             Assert.True(fault.IsOfIndex, $"{length}: {fault.Message}");
             Assert.Equal(files, Directory.GetFiles(fixture.Folder));
