@@ -17,6 +17,10 @@ public sealed class RecodeHistoryTests
     public void Store_whose_code_changes_is_linearizable_and_durable_under_faults() =>
         Sweep.Pass(Seeds, seed => RecodeRun.Run(new World(seed), StoreMutation.None));
 
+    // In this history, a swap and a conditional put outbid each other on slow drives.
+    [Fact]
+    public void Re_encoding_does_not_starve_a_conditional_put() => RecodeRun.Run(new World(1260642394), StoreMutation.None);
+
     [Fact]
     public void Cluster_whose_code_changes_is_linearizable_and_durable_under_faults() =>
         Sweep.Pass(ClusterSeeds, seed => ClusterRun.Run(new World(seed), StoreMutation.None, changesCode: true));

@@ -148,9 +148,10 @@ internal sealed class RegisterQuorum
         using CommitSender.Admission admission = await _engine.Commits.AdmitAsync(cancellationToken);
         using KeyedLock.Holder holder = await _locks.AcquireAsync(key, cancellationToken);
         bool isExtended = false;
+        long began = _engine.Environment.Time.GetTimestamp();
         for (int attempt = 0; attempt < _engine.Options.MaxAttempts; attempt++)
         {
-            await Settler.PauseAsync(attempt, cancellationToken);
+            await Settler.PauseAsync(attempt, began, cancellationToken);
             using StorePlacement.Use use = _engine.Enter();
             long started = _engine.Environment.Time.GetTimestamp();
             PreparedRegister prepared = await Settler.PrepareAsync(key, slot, cancellationToken);

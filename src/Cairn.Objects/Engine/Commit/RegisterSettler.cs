@@ -304,8 +304,8 @@ internal sealed class RegisterSettler(StoreEngine engine)
     public ValueTask PauseAsync(int attempt, CancellationToken cancellationToken) =>
         PauseAsync(attempt, engine.Options.RetryPause, cancellationToken);
 
-    // Slow drives delay the competitor too, so the backoff grows with the time that the attempts have taken.
-    private ValueTask PauseAsync(int attempt, long began, CancellationToken cancellationToken)
+    /// <summary>Slow drives delay the competitor too, so this backoff grows with the time that the attempts have taken.</summary>
+    public ValueTask PauseAsync(int attempt, long began, CancellationToken cancellationToken)
     {
         TimeSpan limit = engine.Options.RetryPause;
         if (attempt >= QuickAttempts)
