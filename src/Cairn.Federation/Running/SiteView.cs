@@ -65,13 +65,8 @@ internal sealed class SiteView(SiteOptions options, Func<RunningSite?> findRunni
         : running.Context.Shares(name.Bucket) ? await running.Losses.FindCopyAsync(name, cancellationToken)
         : null;
 
-    public async ValueTask ResyncAsync(CancellationToken cancellationToken)
-    {
-        // If the site has not started yet, the weekly resync does that.
-        RunningSite? running = findRunning();
-        foreach (SiteMember other in running?.Members.Last.OthersOf(running.Context.Id) ?? [])
-        {
-            await running!.Comparisons.WantAsync(other.Id, cancellationToken);
-        }
-    }
+    // If the site has not started yet, the weekly resync does that.
+    public ValueTask ResyncAsync(CancellationToken cancellationToken) => findRunning() is { } running
+        ? running.Comparisons.WantAllAsync(running.Members.Last.OthersOf(running.Context.Id), cancellationToken)
+        : ValueTask.CompletedTask;
 }

@@ -28,6 +28,15 @@ internal sealed class Comparisons(SiteContext site, SiteLinks links, ItemExchang
             DocumentOf(other), SiteJson.Default.ComparisonCheckpoint, stored => Begin(stored, run, isOwed), cancellationToken);
     }
 
+    /// <summary>Starts a comparison with each of these sites, durably.</summary>
+    public async ValueTask WantAllAsync(IEnumerable<SiteMember> others, CancellationToken cancellationToken)
+    {
+        foreach (SiteMember other in others)
+        {
+            await WantAsync(other.Id, cancellationToken);
+        }
+    }
+
     /// <summary>Remembers the rules that keep objects from this site, and starts a comparison if one of them is gone.</summary>
     public async ValueTask NoteScopeAsync(ulong other, IReadOnlyList<string>? scope, CancellationToken cancellationToken)
     {

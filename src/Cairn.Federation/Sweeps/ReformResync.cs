@@ -26,10 +26,7 @@ internal sealed class ReformResync(SiteContext site, Membership members, Compari
             return;
         }
 
-        foreach (SiteMember other in members.Last.OthersOf(site.Id))
-        {
-            await comparisons.WantAsync(other.Id, cancellationToken);
-        }
+        await comparisons.WantAllAsync(members.Last.OthersOf(site.Id), cancellationToken);
 
         // A site that has lost its place in the log resyncs by itself.
         IReadOnlyList<ChangeFollower> followers = (await site.Store.Changes.ListFollowersAsync(cancellationToken)).Demand();

@@ -62,11 +62,7 @@ internal sealed class RestoreSweep(
             await SweepAsync(held, witnesses, standing.ForgottenAt, cancellationToken);
         }
 
-        foreach (SiteMember other in others)
-        {
-            await comparisons.WantAsync(other.Id, cancellationToken);
-        }
-
+        await comparisons.WantAllAsync(others, cancellationToken);
         await site.Replicas.FenceAsync(cancellationToken);
         await members.ChangeStandingAsync(
             known => known with { Burials = Math.Max(known.Burials, standing.Forgotten[site.Id]) }, cancellationToken);

@@ -230,17 +230,17 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
             : [];
 
     private IEnumerable<(SharedWrite Write, ConflictReason Reason)> ToLog(
-        HeldSlot held, SlotState merged, SharedWrite? shown, SharedWrite[] doubted)
+        HeldSlot held, SlotState merged, SharedWrite? shown, SharedWrite[] restored)
     {
         // A lock that the removal has not seen cannot keep the version if either lacks a rank.
-        bool isLocked = held.Shown is { Write: var present } && merged.Find(present.Id.Birth) is null && doubted.Length == 0
+        bool isLocked = held.Shown is { Write: var present } && merged.Find(present.Id.Birth) is null && restored.Length == 0
             && (merged.SeenLocks ?? present.LockRanks) == present.LockRanks
             && !present.Record.Fields.AllowRemoval(
                 engine.Environment.Time.GetExpiryTime(), bypassesGovernance: merged is not { IsPurged: true, SeenLocks: null });
         return merged.Writes
             .Where(write => !ReferenceEquals(write, shown) && !held.Hidden.Any(hidden => ReferenceEquals(hidden.Write, write)))
             .Select(write => (write, ConflictReason.Concurrent))
-            .Concat(doubted.Select(write => (write, ConflictReason.Restored)))
+            .Concat(restored.Select(write => (write, ConflictReason.Restored)))
             .Concat(isLocked ? [(held.Shown!.Write, ConflictReason.Locked)] : []);
     }
 
