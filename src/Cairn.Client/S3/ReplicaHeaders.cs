@@ -18,6 +18,9 @@ public static class ReplicaHeaders
     /// <summary>Makes the GET of a range fail if Cairn lists the version as lost, even if that range can be read.</summary>
     public const string Probe = "x-cairn-probe";
 
+    /// <summary>Tells a migration that a delete in this bucket also reaches other sites.</summary>
+    public const string Shared = "x-cairn-shared";
+
     internal static bool LacksKind(List<KeyValuePair<string, string>> headers) =>
         headers.Exists(static header => header.Key.Equals(Mark, StringComparison.OrdinalIgnoreCase))
         && !headers.Exists(static header => header.Key == Kind);

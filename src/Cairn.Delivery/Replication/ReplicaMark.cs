@@ -23,6 +23,9 @@ public sealed record ReplicaMark(string Place, string Source, string Stamp, stri
     /// <inheritdoc cref="ReplicaHeaders.Probe"/>
     public const string ProbeHeader = ReplicaHeaders.Probe;
 
+    /// <inheritdoc cref="ReplicaHeaders.Shared"/>
+    public const string SharedHeader = ReplicaHeaders.Shared;
+
     public const string KindHeader = ReplicaHeaders.Kind;
 
     public const string Delivery = ReplicaHeaders.Delivery;

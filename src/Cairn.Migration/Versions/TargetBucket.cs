@@ -63,6 +63,7 @@ internal sealed class TargetBucket(SourceBucket original, S3Client client, Serve
         bool isOwn = mark?.Owner == CopyMark.ComputeOwner(original, key, id, modified);
         return new TargetVersion(key, id, modified, headers["etag"].Trim('"'), new(new VersionDetails(headers, tags)), isOwn ? mark : null)
         {
+            IsShared = headers.ContainsKey(ReplicaHeaders.Shared),
             Planned = isOwn && headers.TryGetValue(DateHeader, out string? date)
                 ? DateTimeOffset.Parse(date, CultureInfo.InvariantCulture)
                 : null,

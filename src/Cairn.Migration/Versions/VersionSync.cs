@@ -128,6 +128,13 @@ internal sealed class VersionSync(TargetBucket target, VersionPlan plan, RunStat
     /// <summary>Replaces a copy whose record has outlived its data.</summary>
     private async Task RepairAsync(TargetVersion copy, VersionProperties wanted, string problem, CancellationToken cancellationToken)
     {
+        if (copy.IsShared)
+        {
+            throw new InvalidDataException(
+                $"Cairn lists this version, but cannot read it ({problem}). It was kept, because another site may have its data. "
+                + "Cairn then fetches that by itself. Run 'cairn admin lost list' to see whether a site has it.");
+        }
+
         if (!copy.IsUntouchedCopy || copy.Properties.IsProtected || !run.Options.Deletes)
         {
             throw new InvalidDataException(run.Options.Explain(
@@ -202,6 +209,13 @@ internal sealed class VersionSync(TargetBucket target, VersionPlan plan, RunStat
 
     private async Task DeleteOutdatedAsync(TargetVersion copy, CancellationToken cancellationToken)
     {
+        if (copy.IsShared)
+        {
+            throw new InvalidDataException(
+                "Cairn has another copy with this version ID, and sites replace a version only with a newer one. "
+                + "The copy was kept. To replace it, write the object again at the source and repeat the migration.");
+        }
+
         if (copy.Modified > plan.Modified || !run.Options.Deletes)
         {
             throw new InvalidDataException(run.Options.Explain(

@@ -163,6 +163,11 @@ public sealed class ReplicaCatalog
         return new ObjectResult<bool>(site.Error, site.Value is not null);
     }
 
+    /// <summary>Whether the changes of a bucket reach other sites. If that is unknown, they may.</summary>
+    public async ValueTask<bool> MayShareAsync(string bucket, CancellationToken cancellationToken) =>
+        _records.IsPossible && await _records.FindAsync(cancellationToken) is var site
+        && (!site.IsOk || site.Value?.Shares(bucket) == true);
+
     /// <summary>From memory where it is there, and never older than what was answered before the call.</summary>
     public ValueTask<SiteIdentity> FindSiteAsync(CancellationToken cancellationToken) => _records.DemandAsync(cancellationToken);
 

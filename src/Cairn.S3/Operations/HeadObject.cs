@@ -1,3 +1,4 @@
+using Cairn.Delivery.Replication;
 using Cairn.Http.Errors;
 using Cairn.Objects;
 using Cairn.Objects.Versions;
@@ -35,6 +36,10 @@ internal static class HeadObject
         if (error is null)
         {
             await ReplicationStatus.WriteAsync(call, description);
+            if (ReplicationHeaders.MaySeeMark(call, description) && await call.Store.Replicas.MayShareAsync(call.Bucket, call.Cancellation))
+            {
+                call.Response.Headers[ReplicaMark.SharedHeader] = "true";
+            }
         }
 
         return error;

@@ -13,7 +13,7 @@ using Xunit;
 namespace Cairn.FunctionalTests.Recovery;
 
 /// <summary>The commands that copy do not take a date, an ETag or a record for more than it proves.</summary>
-public sealed class VersionEvidenceTests : IAsyncLifetime, IMigrationObserver
+public sealed class VersionEvidenceTests : IAsyncLifetime
 {
     private const string Bucket = "photos";
     private const int PartBytes = 5 << 20;
@@ -38,18 +38,6 @@ public sealed class VersionEvidenceTests : IAsyncLifetime, IMigrationObserver
         await _source.DisposeAsync();
         await _target.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
-    }
-
-    void IMigrationObserver.OnPlan(MigrationPlan plan)
-    {
-    }
-
-    void IMigrationObserver.OnProgress(MigrationProgress progress)
-    {
-    }
-
-    void IMigrationObserver.OnFinding(Finding finding)
-    {
     }
 
     [Fact]
@@ -202,6 +190,6 @@ public sealed class VersionEvidenceTests : IAsyncLifetime, IMigrationObserver
     {
         MigrationOptions options = new() { RetryDelay = TimeSpan.Zero };
         using S3Source source = new(_source.Options, options);
-        return await Migrator.RunAsync(source, _target.Options, options, this, Token);
+        return await Migrator.RunAsync(source, _target.Options, options, new SilentMigration(), Token);
     }
 }

@@ -111,6 +111,11 @@ internal sealed class TestSite(string name, int nodeCount = 1) : IAsyncDisposabl
         await AwaitSettingsAsync();
     }
 
+    /// <summary>Deletes the largest shard file of a stopped site.</summary>
+    public void LoseLargestShard() =>
+        _folder.EnumerateDirectories("shards", SearchOption.AllDirectories)
+            .SelectMany(shards => shards.EnumerateFiles("*", SearchOption.AllDirectories)).MaxBy(file => file.Length)!.Delete();
+
     public async Task StopAsync()
     {
         await _stop.CancelAsync();

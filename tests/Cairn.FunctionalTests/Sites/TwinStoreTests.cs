@@ -1,9 +1,14 @@
 using System.Formats.Tar;
 using System.IO.Compression;
+using System.Security.Cryptography;
 using System.Xml.Linq;
 using Cairn.Client.Admin.Sites;
 using Cairn.Client.S3;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.FunctionalTests.Recovery;
+using Cairn.Migration;
+using Cairn.Migration.Runs;
+using Cairn.Migration.Servers;
 using Cairn.Provisioning.Applying;
 using Cairn.Provisioning.Declarations;
 using Cairn.Provisioning.Planning;
@@ -51,6 +56,38 @@ public sealed class TwinStoreTests : IDisposable
         Assert.Equal(204, (await south.AsRoot().SendAsync(new RawRequest("DELETE", "/plain/kms/one-part"))).Status);
         await SettleAsync(north, south);
         Assert.Equal(404, (await north.AsRoot().GetAsync("/plain/kms/one-part")).Status);
+    }
+
+    [Fact]
+    public async Task A_migration_does_not_delete_a_lost_version_that_another_site_has()
+    {
+        await using SmallStore source = await SmallStore.StartInMemoryAsync();
+        await using TestSite north = new("north"), south = new("south");
+        byte[] content = RandomNumberGenerator.GetBytes(2 << 20);
+        await source.Client.CreateBucketAsync("files", Token);
+        await source.Client.PutObjectAsync("files", "photo", content, Token);
+        await north.JoinAsync(north);
+        await south.JoinAsync(north);
+        Assert.True((await MigrateAsync()).IsComplete);
+        await SettleAsync(north, south);
+
+        await Task.WhenAll(north.StopAsync(), south.StopAsync());
+        north.LoseLargestShard();
+        await north.StartAsync();
+        Assert.False((await MigrateAsync()).IsComplete);
+
+        await south.StartAsync();
+        await SettleAsync(north, south);
+        Assert.Equal(content, (await south.AsRoot().GetAsync("/files/photo")).Body);
+        await AwaitAsync(async () => (await MigrateAsync()).IsComplete);
+        Assert.Equal(content, (await north.AsRoot().GetAsync("/files/photo")).Body);
+
+        async Task<MigrationReport> MigrateAsync()
+        {
+            MigrationOptions options = new() { RetryDelay = TimeSpan.Zero };
+            using S3Source reader = new(source.Options, options);
+            return await Migrator.RunAsync(reader, OptionsOf(north), options, new SilentMigration(), Token);
+        }
     }
 
     [Fact]
