@@ -12,7 +12,7 @@ namespace Cairn.Cluster.Sockets;
 /// Small frames in one write are sealed (encrypted) together as a bundle, once the peer is known to support bundles.
 /// This saves a fixed cost of about a microsecond per seal at both ends.
 /// Invariants: frames are sealed in the order in which they are written. The queue exceeds its size limit by less than
-/// one frame.
+/// one frame. Senders that wait for space keep their order, because a receiver that reads ahead stalls on a frame that is overtaken.
 /// Concurrency: thread-safe. Only one write runs at a time.
 /// </remarks>
 internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedBytes)
@@ -26,10 +26,12 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
     private readonly Lock _gate = new();
     private readonly Queue<Frame> _queue = new();
 
+    // It is empty unless the queue is full.
+    private readonly LinkedList<Waiter> _waiting = [];
+
     // Only the writer uses this list. It seals frames outside the lock, so that senders do not wait for the encryption.
     private readonly List<Frame> _taken = [];
     private PooledBuffer<byte> _batch = BufferPool.Rent(BatchBytes / 8);
-    private TaskCompletionSource? _room;
     private long _queuedBytes;
     private bool _isWriting;
     private bool _isEnded;
@@ -45,41 +47,28 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
     /// <returns>False when the connection has ended.</returns>
     public async ValueTask<bool> SendAsync(Frame frame, CancellationToken cancellationToken)
     {
-        while (true)
+        LinkedListNode<Waiter>? node = null;
+        while (node is null)
         {
-            Task room;
-            if (TryQueue(frame, out bool isEnded))
+            if (TryQueue(frame))
             {
                 return true;
             }
 
             lock (_gate)
             {
-                if (isEnded || _isEnded)
+                if (_isEnded)
                 {
                     frame.Dispose();
                     return false;
                 }
 
-                if (_queuedBytes < maxQueuedBytes)
-                {
-                    continue;
-                }
-
-                _room ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-                room = _room.Task;
-            }
-
-            try
-            {
-                await room.WaitAsync(cancellationToken);
-            }
-            catch (OperationCanceledException)
-            {
-                frame.Dispose();
-                throw;
+                node = _queuedBytes < maxQueuedBytes ? null : _waiting.AddLast(new Waiter(frame));
             }
         }
+
+        await using CancellationTokenRegistration registration = cancellationToken.Register(() => Abandon(node, cancellationToken));
+        return await node.Value.Task;
     }
 
     /// <summary>
@@ -88,7 +77,7 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
     /// </summary>
     public bool TrySend(Frame frame)
     {
-        if (TryQueue(frame, out _))
+        if (TryQueue(frame))
         {
             return true;
         }
@@ -106,7 +95,6 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
     /// <summary>Stops sending, and drops the queued frames.</summary>
     public void End()
     {
-        TaskCompletionSource? room;
         lock (_gate)
         {
             _isEnded = true;
@@ -115,23 +103,38 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
                 frame.Dispose();
             }
 
+            foreach (Waiter waiter in _waiting)
+            {
+                waiter.Frame.Dispose();
+                waiter.SetResult(false);
+            }
+
+            _waiting.Clear();
             _queuedBytes = 0;
-            room = _room;
-            _room = null;
             if (!_isWriting)
             {
                 ReturnBatch();
             }
         }
-
-        room?.SetResult();
     }
 
-    private bool TryQueue(Frame frame, out bool isEnded)
+    private void Abandon(LinkedListNode<Waiter> node, CancellationToken cancellationToken)
     {
         lock (_gate)
         {
-            isEnded = _isEnded;
+            if (node.List is not null)
+            {
+                _waiting.Remove(node);
+                node.Value.Frame.Dispose();
+                node.Value.SetCanceled(cancellationToken);
+            }
+        }
+    }
+
+    private bool TryQueue(Frame frame)
+    {
+        lock (_gate)
+        {
             if (_isEnded || _queuedBytes >= maxQueuedBytes)
             {
                 return false;
@@ -197,7 +200,6 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
     private int Take()
     {
         int length = 0;
-        TaskCompletionSource? room;
         lock (_gate)
         {
             while (_queue.TryPeek(out Frame? next) && (length == 0 || length + SizeOf(next) <= BatchBytes))
@@ -207,11 +209,15 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
                 length += SizeOf(next);
             }
 
-            room = _queuedBytes < maxQueuedBytes ? _room : null;
-            _room = room is null ? _room : null;
+            while (_queuedBytes < maxQueuedBytes && _waiting.First?.Value is { } waiter)
+            {
+                _waiting.RemoveFirst();
+                _queue.Enqueue(waiter.Frame);
+                _queuedBytes += waiter.Frame.Bytes.Length;
+                waiter.SetResult(true);
+            }
         }
 
-        room?.SetResult();
         return length;
     }
 
@@ -331,5 +337,10 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
     {
         _batch.Dispose();
         seal?.Dispose();
+    }
+
+    private sealed class Waiter(Frame frame) : TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously)
+    {
+        public Frame Frame => frame;
     }
 }

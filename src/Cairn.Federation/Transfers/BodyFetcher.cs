@@ -86,12 +86,16 @@ internal sealed class BodyFetcher(SiteContext site, Membership members, SiteLink
         async Task<ReadOnlyMemory<byte>?> FetchAsync(PieceRange range)
         {
             long started = site.Time.GetTimestamp();
+            long windowThen = window.GetBytes(GetMostBytes(from), RoundTripTo(from));
             Parcel<SiteCalls.Nothing> answer =
                 await links.CallAsync(from, SiteCalls.Bytes with { Lane = lane }, new SiteCalls.BytesRequest(name, range), ended.Token);
 
             // The source delays the runs of a limited bucket on purpose.
-            int counted = ofBucket == long.MaxValue ? range.Count : 0;
-            window.NoteResponse(counted, site.Time.GetElapsedTime(started), GetMostBytes(from), RoundTripTo(from));
+            if (ofBucket == long.MaxValue)
+            {
+                window.NoteResponse(range.Count, windowThen, site.Time.GetElapsedTime(started), GetMostBytes(from), RoundTripTo(from));
+            }
+
             return answer.Runs is [var bytes] ? bytes : (ReadOnlyMemory<byte>?)null;
         }
     }

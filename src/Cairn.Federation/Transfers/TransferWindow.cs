@@ -4,7 +4,8 @@ namespace Cairn.Federation.Transfers;
 
 /// <summary>How many bytes may be requested on one connection to another site.</summary>
 /// <remarks>
-/// Rule: the window grows by each response until the round trip lengthens or its memory is spent, and shrinks by each late one.
+/// Rule: the window grows by each response until the round trip lengthens or its memory is spent. A late response sets it to the size
+/// with which that response would have been on time. So many late responses shrink it no further than one, and the link stays full.
 /// Transfers share it in proportion to their weights.
 /// Concurrency: any caller.
 /// </remarks>
@@ -35,7 +36,7 @@ internal sealed class TransferWindow
         bytesPerSecond == 0 ? long.MaxValue : (long)(bytesPerSecond * (roundTrip + Slack).TotalSeconds);
 
     /// <summary>Whether a response has taken so long that it must have queued behind others.</summary>
-    public static bool IsLate(TimeSpan took, TimeSpan roundTrip) => took > (roundTrip * 1.5) + Slack;
+    public static bool IsLate(TimeSpan took, TimeSpan roundTrip) => took > AllowedAt(roundTrip);
 
     public long GetBytes(long most, TimeSpan roundTrip)
     {
@@ -45,11 +46,17 @@ internal sealed class TransferWindow
         }
     }
 
-    public void NoteResponse(int bytes, TimeSpan took, long most, TimeSpan roundTrip)
+    /// <param name="bytes">The size of the response.</param>
+    /// <param name="windowThen">The window when the request was sent.</param>
+    /// <param name="took">The time since then.</param>
+    /// <param name="most">The limit that the memory sets.</param>
+    /// <param name="roundTrip">The round trip of the idle link.</param>
+    public void NoteResponse(int bytes, long windowThen, TimeSpan took, long most, TimeSpan roundTrip)
     {
         lock (_gate)
         {
-            _bytes = GetBytes(most, roundTrip) + (IsLate(took, roundTrip) ? -bytes : bytes);
+            long present = GetBytes(most, roundTrip);
+            _bytes = IsLate(took, roundTrip) ? Math.Min(present, (long)(windowThen * (AllowedAt(roundTrip) / took))) : present + bytes;
         }
     }
 
@@ -58,4 +65,6 @@ internal sealed class TransferWindow
 
     /// <summary>Returns how far a registered transfer may read ahead.</summary>
     public long GetShare(long weight, long window) => (long)((double)window * weight / Math.Max(weight, Interlocked.Read(ref _load)));
+
+    private static TimeSpan AllowedAt(TimeSpan roundTrip) => (roundTrip * 1.5) + Slack;
 }

@@ -5,6 +5,7 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 
@@ -16,6 +17,8 @@ internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, Site
 {
     /// <summary>A smaller write is fetched within a few round trips.</summary>
     private const int LeastServedBytes = 4 * PieceRange.MostBytes;
+
+    private readonly KeyedLock _fetched = new();
 
     public ServedWrites Served { get; } = new(engine);
 
@@ -89,19 +92,32 @@ internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, Site
     /// <returns>Null: it holds it no longer.</returns>
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(SlotName name, PieceRange range, CancellationToken cancellationToken)
     {
+        // The other site takes the runs in order, so one that falls behind here stalls its whole window.
+        Task<ReadOnlyMemory<byte>?> read;
+        using (await _fetched.AcquireAsync(RegisterNames.OfObject(default, $"{name.Bucket}/{name.Key}"), cancellationToken))
+        {
+            HeldWrite? known = Served.Find(name, range);
+            read = ReadRunAsync(known ?? await FindToServeAsync(), mayHaveMoved: known is not null);
+        }
+
+        return await read;
+
         // A write never changes its bytes; where its data has gone meanwhile, it is looked for again.
-        if (Served.Find(name, range) is { } served && await ReadStoredAsync(served, range, cancellationToken) is { } bytes)
-        {
-            return bytes;
-        }
+        async Task<ReadOnlyMemory<byte>?> ReadRunAsync(HeldWrite? held, bool mayHaveMoved) => held is null
+            ? null
+            : await ReadStoredAsync(held, range, cancellationToken)
+                ?? (mayHaveMoved ? await ReadRunAsync(await FindToServeAsync(), mayHaveMoved: false) : null);
 
-        HeldWrite? held = await FindWriteAsync(name, range.Birth, cancellationToken);
-        if (held?.Record.Size > LeastServedBytes)
+        async ValueTask<HeldWrite?> FindToServeAsync()
         {
-            await Served.AddAsync(name, held, cancellationToken);
-        }
+            HeldWrite? held = await FindWriteAsync(name, range.Birth, cancellationToken);
+            if (held?.Record.Size > LeastServedBytes)
+            {
+                await Served.AddAsync(name, held, cancellationToken);
+            }
 
-        return held is null ? null : await ReadStoredAsync(held, range, cancellationToken);
+            return held;
+        }
     }
 
     /// <summary>Reads a run of a write that is on the drives, for another site.</summary>
