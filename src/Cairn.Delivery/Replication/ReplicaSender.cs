@@ -112,8 +112,8 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         // The current version may be a replica of the target's own object. Our older versions must not overwrite that object.
         Attempt attempt = new(rules, change, outcome, SparesOthers: current is not null && ReplicaMark.IsReplica(target.Bucket, current));
         outcome.IsHeld = change.Purpose != KeyPurpose.Overwrite
-            && history.MayLag(change, current)
-            && await HasNewerCopyAsync(attempt, history, current, cancellationToken);
+            && ((history.MayLag(change, current) && await HasNewerCopyAsync(attempt, history, current, cancellationToken))
+                || await WouldCoverNewerAsync(attempt, history, versions, current, cancellationToken));
         if (!outcome.IsHeld && change.Purpose != KeyPurpose.Check)
         {
             await UpdateAsync(attempt, versions, current, cancellationToken);
@@ -158,6 +158,33 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         }
 
         return false;
+    }
+
+    /// <summary>If the current version is a delete marker or is not sent, an older one would end up on top of the target's object.</summary>
+    private async Task<bool> WouldCoverNewerAsync(
+        Attempt attempt,
+        SourceHistory history,
+        List<ObjectDescription> versions,
+        ObjectDescription? current,
+        CancellationToken cancellationToken)
+    {
+        ReplicationRule? FindRule(ObjectDescription? version) =>
+            version is { IsDeleteMarker: false } && !ReplicaMark.IsReplica(target.Bucket, version)
+                ? Array.Find(attempt.Rules, rule => rule.Wants(version))
+                : null;
+
+        ObjectDescription? top = versions.Where(version => FindRule(version) is not null).MaxBy(ReplicaMark.StampOf, StringComparer.Ordinal);
+        if (attempt.SparesOthers || FindRule(current) is not null || top is null || !history.MayLag(attempt.Change, top))
+        {
+            return false;
+        }
+
+        // The stamps already keep an older version from replacing a replica that this target has received.
+        ReplicationRule sending = FindRule(top)!;
+        string key = sending.KeyAtTarget(top.Key);
+        TargetObject copy = attempt.Answers[key] = await AskAsync(attempt, key, cancellationToken);
+        return copy.OwnMark is null
+            && history.IsNewer(copy, attempt.Change, top, ReplicaMark.Of(target, sending, top), time.GetUtcNow());
     }
 
     private async Task UpdateAsync(

@@ -292,8 +292,12 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
     private static RegisterDraft Amend(HeldWrite present, SharedWrite write, Lineage lineage)
     {
         (VersionRecord record, Amendments times) = present.Lineage.Amended.Merge(present.Record, write.Amended, write.Record);
-        lineage = lineage with { Amended = times };
-        return VersionDrafts.Change(present.Value, record with { Fields = record.Fields.WithLineage(lineage) });
+        record = record with { Fields = record.Fields.WithLineage(lineage with { Amended = times }) };
+
+        // If only the knowledge of other writes has grown, no client has changed the version, so replication must not send it again.
+        return times == present.Lineage.Amended
+            ? VersionDrafts.Rewrite(present.Value, record)
+            : VersionDrafts.Change(present.Value, record);
     }
 
     private static MutationDecision AcceptEntry(RegisterDraft entry, BucketId bucket)

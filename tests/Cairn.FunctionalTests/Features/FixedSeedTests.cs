@@ -13,4 +13,8 @@ public sealed class FixedSeedTests
     /// <summary>A version is lost at one site, and the other site migrates and encrypts it again.</summary>
     [Fact]
     public Task A_site_heals_from_a_copy_with_other_ciphertext() => new FeatureSweep("Sites").RunAsync([9100455]);
+
+    /// <summary>The target's client has deleted a replica, and the source then learns of a write that has lost against it.</summary>
+    [Fact]
+    public Task A_conflict_between_sites_does_not_replicate_its_winner_again() => new FeatureSweep("Sites").RunAsync([11001050]);
 }

@@ -78,6 +78,24 @@ public sealed class NewerCopyTests
     }
 
     [Fact]
+    public async Task A_version_below_a_delete_marker_does_not_cover_a_newer_copy()
+    {
+        await using ReplicatedPair pair = await StartAsync(isVersioned: true);
+        await PutAsync(pair.Source, "changed", "monday");
+        await pair.Source.Client.DeleteObjectAsync(Bucket, "changed", Token);
+        await BackUpAndRestoreAsync(pair, async () =>
+        {
+            await ConnectAsync(pair.Source, pair.Target, "");
+            await PutAsync(pair.Source, "changed", "tuesday");
+            await WaitForAsync(pair.Target, "changed=tuesday");
+        });
+
+        await ConnectAsync(pair.Source, pair.Target, Existing);
+        await pair.WaitForStatusAsync("failing changed");
+        Assert.Equal("changed=tuesday", await ReadAsync(pair.Target));
+    }
+
+    [Fact]
     public async Task Keys_are_held_again_when_a_rule_covers_them_again()
     {
         await using ReplicatedPair pair = await StartAsync();

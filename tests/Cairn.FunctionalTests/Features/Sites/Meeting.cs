@@ -36,8 +36,9 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
                 await KeepClashesAsync();
                 try
                 {
-                    return FindDisagreement(await Task.WhenAll(_sites.Select(site =>
+                    string? disagreement = FindDisagreement(await Task.WhenAll(_sites.Select(site =>
                         new BucketReader(run, site, FeatureRun.Bucket).ReadAsync(site.View, Permit.Nothing))));
+                    return disagreement is null ? null : await DescribeAsync(run.Home, $"and the other site disagree: {disagreement}");
                 }
                 catch (S3Exception changing) when (changing.Status
                     is HttpStatusCode.NotFound or HttpStatusCode.MethodNotAllowed or HttpStatusCode.PreconditionFailed)
