@@ -189,7 +189,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
         {
             if (!_logged.Contains((write.Id.Birth, write.Amended)))
             {
-                return MustWaitFor(write) ? Stop(MergeOutcome.BodyMissing) : Later(later => LogAsync(write, reason, later)); // (2)
+                return MustWaitFor(write) ? Stop(MergeOutcome.BodyMissing) : Later(later => TryLogAsync(write, reason, later)); // (2)
             }
         }
 
@@ -382,6 +382,20 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
     }
 
     // (2) An entry that is there already is written again, so that it does not expire just when it is needed.
+    /// <summary>A loser that its site has logged and cannot read stays only in that log, so that it does not hold up the winner.</summary>
+    private async ValueTask TryLogAsync(SharedWrite write, ConflictReason reason, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await LogAsync(write, reason, cancellationToken);
+        }
+        catch (DataUnavailableException) when (reason == ConflictReason.Concurrent && _gone == write.Id.Birth
+            && _incoming.Writes.Skip(1).Any(hidden => hidden.Id.Birth == write.Id.Birth))
+        {
+            _logged.Add((write.Id.Birth, write.Amended));
+        }
+    }
+
     private async ValueTask LogAsync(SharedWrite write, ConflictReason reason, CancellationToken cancellationToken)
     {
         RegisterKey register = await records.RegisterOfAsync(SiteRecords.ConflictPrefix, _name, cancellationToken);

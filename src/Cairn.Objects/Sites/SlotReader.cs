@@ -103,10 +103,26 @@ internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, Site
         return await read;
 
         // A write never changes its bytes; where its data has gone meanwhile, it is looked for again.
-        async Task<ReadOnlyMemory<byte>?> ReadRunAsync(HeldWrite? held, bool mayHaveMoved) => held is null
-            ? null
-            : await ReadStoredAsync(held, range, cancellationToken)
-                ?? (mayHaveMoved ? await ReadRunAsync(await FindToServeAsync(), mayHaveMoved: false) : null);
+        async Task<ReadOnlyMemory<byte>?> ReadRunAsync(HeldWrite? held, bool mayHaveMoved)
+        {
+            try
+            {
+                return held is null
+                    ? null
+                    : await ReadStoredAsync(held, range, cancellationToken)
+                        ?? (mayHaveMoved ? await ReadRunAsync(await FindToServeAsync(), mayHaveMoved: false) : null);
+            }
+            catch (DataUnavailableException)
+            {
+                // The other site can do without an entry of the conflict log, if it can tell this from a failure of the link.
+                if (held!.Register.Bucket != await records.FindBucketAsync(cancellationToken))
+                {
+                    throw;
+                }
+
+                return null;
+            }
+        }
 
         async ValueTask<HeldWrite?> FindToServeAsync()
         {

@@ -17,6 +17,7 @@ public sealed record SlotState(SlotName Name)
     public string Owner { get; init; } = "";
 
     /// <summary>The writes that nobody has replaced or removed. More than one only in the null version.</summary>
+    /// <remarks>In the state that a site holds or sends, all but the first are in its conflict log.</remarks>
     public IReadOnlyList<SharedWrite> Writes { get; init; } = [];
 
     /// <summary>Of the null version: all writes that are known, standing or not.</summary>

@@ -17,4 +17,8 @@ public sealed class FixedSeedTests
     /// <summary>The target's client has deleted a replica, and the source then learns of a write that has lost against it.</summary>
     [Fact]
     public Task A_conflict_between_sites_does_not_replicate_its_winner_again() => new FeatureSweep("Sites").RunAsync([11001050]);
+
+    /// <summary>A site loses the data of an entry in its conflict log, and the other site is restored from a backup.</summary>
+    [Fact]
+    public Task A_lost_loser_of_a_conflict_does_not_hold_up_the_winner() => new FeatureSweep().RunAsync([11001150]);
 }
