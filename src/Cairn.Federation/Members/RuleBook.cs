@@ -20,10 +20,18 @@ internal sealed class RuleBook(SiteContext site, Membership members)
     }
 
     /// <summary>What another site gets of a state: nothing, where the rules keep its writes from that site.</summary>
-    public async ValueTask<SlotState> OfferAsync(SlotState state, SiteMember to, CancellationToken cancellationToken) =>
-        state.Writes.Count == 0 || Offers(await FindAsync(state.Name.Bucket, cancellationToken), state, to)
-            ? state
-            : new SlotState(state.Name);
+    /// <remarks>An excluded loser of a conflict is left out, so that it does not keep the winner back.</remarks>
+    public async ValueTask<SlotState> OfferAsync(SlotState state, SiteMember to, CancellationToken cancellationToken)
+    {
+        if (state.Writes.Count == 0)
+        {
+            return state;
+        }
+
+        ReplicationRules rules = await FindAsync(state.Name.Bucket, cancellationToken);
+        SlotState rest = rules.Filter is { } filter ? state.WithoutHidden(write => !filter.Passes(state.Name.Key, write)) : state;
+        return Offers(rules, rest, to) ? rest : new SlotState(state.Name);
+    }
 
     /// <summary>Does the same, except that changes of locks reach every copy that the site got under earlier rules or tags.</summary>
     public async ValueTask<SlotState> OfferWithLocksAsync(SlotState state, SiteMember to, CancellationToken cancellationToken) =>
@@ -50,7 +58,7 @@ internal sealed class RuleBook(SiteContext site, Membership members)
             !rules.Reaches(to) ? "nothing" : rules.Filter is null ? null : new ReplicationRules { Filter = rules.Filter }.ToJson();
     }
 
-    /// <summary>Conflicting writes travel together, so one excluded write keeps the others back. Each is sent by its own site.</summary>
+    /// <summary>Whether the rules let all writes of a state go to a site.</summary>
     public static bool Offers(ReplicationRules rules, SlotState state, SiteMember to) =>
         rules.Reaches(to) && (rules.Filter is not { } filter || state.Writes.All(write => filter.Passes(state.Name.Key, write)));
 

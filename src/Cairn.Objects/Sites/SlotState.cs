@@ -81,6 +81,11 @@ public sealed record SlotState(SlotName Name)
         ? new SlotState(Name) { Owner = Owner, HasOnlyLocks = true, Writes = [.. locked.Select(write => write.ToLocks())] }
         : new SlotState(Name);
 
+    /// <summary>Returns the state of a site that has never seen these of the hidden writes.</summary>
+    public SlotState WithoutHidden(Func<SharedWrite, bool> isWithheld) => Writes.Skip(1).Where(isWithheld).Aggregate(
+        this,
+        (state, write) => state with { Writes = [.. state.Writes.Except([write])], Vector = state.Vector.Without(write.Id.Birth) });
+
     /// <summary>Merging the other state into this one would change nothing.</summary>
     public bool Includes(SlotState other)
     {

@@ -118,11 +118,12 @@ internal sealed partial class BucketBackupFeature : Feature
         foreach (string key in FeatureRun.Keys.Where(key => isSuccess || saved[key].All(version => version.CanBeCopied)))
         {
             Assert.True(
-                saved[key].Select(Describe).SequenceEqual(restored[key].Select(Describe)),
+                saved[key].Count() == restored[key].Count() && saved[key].Zip(restored[key]).All(pair => IsCopy(pair.First, pair.Second)),
                 $"The backup of {saved} has restored {restored}.");
         }
 
-        static object Describe(SeenVersion version) =>
-            (version.Write, version.Tags, version.Encryption, version.RetainUntil, version.IsHeld);
+        // A version that was lost at that point, and has been healed since, was saved by a later run with the tags and locks of that time.
+        static bool IsCopy(SeenVersion original, SeenVersion copy) => (original.Write, original.Encryption) == (copy.Write, copy.Encryption)
+            && (original.IsLost || (original.Tags, original.RetainUntil, original.IsHeld) == (copy.Tags, copy.RetainUntil, copy.IsHeld));
     }
 }

@@ -21,4 +21,8 @@ public sealed class FixedSeedTests
     /// <summary>A site loses the data of an entry in its conflict log, and the other site is restored from a backup.</summary>
     [Fact]
     public Task A_lost_loser_of_a_conflict_does_not_hold_up_the_winner() => new FeatureSweep().RunAsync([11001150]);
+
+    /// <summary>A filter excludes the loser of a conflict, and the site of the winner is restored to a time before both.</summary>
+    [Fact]
+    public Task An_excluded_loser_of_a_conflict_does_not_hold_up_the_winner() => new FeatureSweep("Sites").RunAsync([11002039]);
 }
