@@ -217,13 +217,13 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
     {
         DateTimeOffset now = time.GetUtcNow();
         _activeAt = _activeAt.LimitTo(now);
-        if (_state.CompleteUntil.IsAheadOf(now) || _state.RulesSince.IsAheadOf(now) || _state.ListedFrom.IsAheadOf(now)
+        if (_state.CompleteUntil > now || _state.RulesSince.IsAheadOf(now) || _state.ListedFrom.IsAheadOf(now)
             || _state.KnownUntil.IsAheadOf(now))
         {
             _state = _state with
             {
                 KnownUntil = _state.KnownUntil.LimitTo(now),
-                CompleteUntil = _state.CompleteUntil.IsAheadOf(now) ? default : _state.CompleteUntil,
+                CompleteUntil = _state.CompleteUntil > now ? default : _state.CompleteUntil,
                 RulesSince = _state.RulesSince.LimitTo(now),
                 ListedFrom = _state.ListedFrom.LimitTo(now),
             };

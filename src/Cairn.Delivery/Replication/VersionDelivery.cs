@@ -59,7 +59,10 @@ public static class VersionDelivery
     {
         DateTimeOffset now = store.Jobs.All.Time.GetUtcNow();
         DateTimeOffset logged = version.WrittenAtLatest + ReplicationWorker.LogDelay;
-        return (logged < now || version.WrittenAtLatest.IsAheadOf(now))
+
+        // A ballot that is ahead does not tell when the write reaches the log, but the version's date does.
+        DateTimeOffset written = version.WrittenAtLatest.IsAheadOf(now) ? version.WrittenByClient : version.WrittenAtLatest;
+        return (written + ReplicationWorker.LogDelay < now || written.IsAheadOf(now))
             && (await store.Changes.ListFollowersAsync(cancellationToken)).Value
                 ?.FirstOrDefault(follower => follower.Name == TargetFollowers.Prefix + target) is { } follower
             && (await store.Changes.PeekAsync(follower.Position, cancellationToken)).Value is { HasGap: false } next

@@ -1,7 +1,10 @@
 using Cairn.Client.S3;
 using Cairn.Delivery.Replication;
 using Cairn.FunctionalTests.Damage;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Drives;
 using Xunit;
 using static Cairn.FunctionalTests.Replication.ReplicatedPair;
@@ -44,6 +47,24 @@ public sealed class MovedVersionTests
         await TagAsync(pair, "plain");
         Assert.NotNull(await FindStatusAsync(pair, "plain"));
         await WaitForAsync(pair.Target, "first=new plain=old");
+    }
+
+    [Fact]
+    public async Task A_new_version_whose_ballot_is_ahead_is_owed_before_it_reaches_the_log()
+    {
+        await using ReplicatedPair pair = await StartAsync();
+        await ConnectAsync(pair.Source, pair.Target, "");
+        await PutAsync(pair.Source, "first", "new");
+        ObjectStore store = pair.Source.Parts.Store;
+        BucketDescription bucket = (await store.GetBucketAsync(Bucket, Token)).Demand();
+        ObjectDescription unlogged =
+            await DescribeAsync(pair, "first") with { Key = "second", Birth = Ballot.At(DateTimeOffset.UtcNow.AddHours(1)) };
+
+        // A version that is itself dated in the future stops being owed once the target has read all of the log.
+        ObjectDescription future = unlogged with { LastModified = unlogged.Birth.Time };
+        await Waiting.UntilAsync(async () =>
+            (await VersionDelivery.IsOwedAsync(store, bucket, future, Token)).Demand() ? "The target is behind." : null);
+        Assert.True((await VersionDelivery.IsOwedAsync(store, bucket, unlogged, Token)).Demand());
     }
 
     [Fact]
