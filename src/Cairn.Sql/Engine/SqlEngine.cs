@@ -1,24 +1,21 @@
-using System.Diagnostics;
 using Cairn.Primitives.Resources;
 using Cairn.Sql.Files;
 using Cairn.Sql.Parquet;
 using Cairn.Sql.Safety;
 using Cairn.Sql.Scans;
 using Cairn.Sql.Sources;
-using Cairn.Sql.Values;
 using Cairn.Sql.Worker;
 using Cairn.Sql.Workers;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Parsing;
-using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Sql.Engine;
 
 /// <summary>
-/// Runs SQL with DuckDB in worker processes, which have neither credentials nor a network and read local copies of files.
+/// Runs SQL with DuckDB in worker processes, which have neither credentials nor a network and get the bytes of files from here.
 /// </summary>
 /// <remarks>
 /// Purpose: DuckDB treats SQL as code, and one internal error stops a whole instance. Neither may reach the process that owns drives.
@@ -40,7 +37,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     private readonly ScratchFolder _folder;
     private readonly ScratchSpace _space;
     private readonly FileCache _cache;
-    private readonly ObjectViews _objects;
+    private readonly QueryRunner _queries;
     private readonly IdleWorkers _workers;
     private readonly WorkerPool _readers;
     private readonly WorkerPool _writers;
@@ -55,10 +52,10 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
             Pod = options.EphemeralLimitBytes is { } limit ? new EphemeralStorage(limit) : null,
         };
         _cache = new FileCache(_folder, store, options.CacheBytes, options.Budget) { Space = _space };
-        _objects = new ObjectViews(_cache, detectCsv, options.Budget);
         _workers = new IdleWorkers(options, _folder, _cache);
         _readers = new WorkerPool(_workers, Plan(options.MemoryBytes), options.Workers, options.MemoryWait);
         _writers = new WorkerPool(_workers, Plan(Math.Max(options.MemoryBytes, TableLimits.WriterBytes)), Writers, WriteTimeout);
+        _queries = new QueryRunner(_cache, new ObjectViews(_cache, detectCsv, options.Budget), _readers);
 
         WorkerLimits Plan(long wantedBytes) => WorkerLimits.Plan(wantedBytes, _workers.Share.CapacityBytes, options.Workers + Writers);
     }
@@ -78,7 +75,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
             cancellationToken));
 
     public Task<QueryOutput> QueryAsync(QueryJob job, CancellationToken cancellationToken) =>
-        FetchAndRunAsync(job, _options.QueryTimeout, async (worker, bound, stop) =>
+        OnLocalFilesAsync(() => _queries.RunAsync(job, _options.QueryTimeout, isPlanned: true, async (worker, bound, stop) =>
         {
             bool isPlain = !job.Statement.IsExplain && job.Parameters.Count == 0;
             long spareBytes = Math.Max(SmallResultBytes, _space.ReadSpareBytes());
@@ -104,32 +101,39 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
             worker.Views.Described = isPlain ? (bound.Statement.Sql, output.Columns) : null;
             WarnOfRepeatedNames(bound);
             return output with { Columns = bound.Statement.Describe(output.Columns) };
-        }, cancellationToken);
+        }, cancellationToken));
 
-    public Task<QueryShape> DescribeAsync(QueryJob job, CancellationToken cancellationToken) => FetchAndRunAsync(
+    public Task<QueryJob> PruneAsync(QueryJob job, CancellationToken cancellationToken) =>
+        OnLocalFilesAsync(() => _queries.PruneAsync(job, _options.QueryTimeout, cancellationToken));
+
+    public Task<QueryShape> DescribeAsync(QueryJob job, CancellationToken cancellationToken) => OnLocalFilesAsync(() => _queries.RunAsync(
         job with
         {
             Scans = [.. job.Scans.Select(scan => scan with { Files = [], Log = [] })],
             Objects = [.. job.Objects.Select(scan => scan with { Reference = scan.Reference with { MaxRows = 0 } })],
         },
         _options.QueryTimeout,
+        isPlanned: false,
         async (worker, bound, stop) =>
         {
-            QueryShape shape = await ReadShapeAsync(worker, bound, stop);
+            QueryShape shape = await QueryRunner.ReadShapeAsync(worker, bound, stop);
             return shape with { Columns =
                 job.Statement.IsExplain ? [WorkerSession.PlanColumn] : bound.Statement.Describe(shape.Columns) };
         },
-        cancellationToken);
+        cancellationToken));
 
     public Task<IReadOnlyList<DataFile>> WriteAsync(WriteJob job, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
     {
         TableScan replaced = job.Rows with { Files = job.Replaced, Log = [], HasUniqueIds = false };
-        using FileLease files = await _cache.LeaseAsync([job.Rows], null, cancellationToken);
-        string[] key = [.. KeyColumns.Of(replaced.Columns).Select(column => ColumnName.Fold(column.Name))];
-        using FileLease ids = await _cache.LeaseAsync([replaced], key, cancellationToken);
+        using FileLease files = new(_cache);
+        await files.PrepareAsync([job.Rows, replaced], cancellationToken);
         IReadOnlyList<DataFile> written = await _writers.RunAsync(
             WriteTimeout,
-            (worker, stop) => new FileWriter(worker, _cache, _store, job.Target).WriteAsync(job, files, replaced, ids, stop),
+            async (worker, stop) =>
+            {
+                await worker.OpenAsync(files, stop);
+                return await new FileWriter(worker, _cache, _store, job.Target).WriteAsync(job, files, replaced, files, stop);
+            },
             cancellationToken);
 
         // Files that were compacted would fill the cache, although only queries of the past read them again.
@@ -141,9 +145,10 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     public Task<ChangeResult> ChangeAsync(ChangeJob job, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
     {
         using ReturnedRows? returned = job.Returning is null ? null : new(job, _folder.NewTemporaryPath());
-        ChangeResult result = await FetchAndRunAsync(
+        ChangeResult result = await _queries.RunAsync(
             job.Query with { IsWritten = true },
             _options.QueryTimeout * ChangeTimeouts,
+            isPlanned: false,
             (worker, bound, stop) =>
                 new FileWriter(worker, _cache, _store, job.Target) { Returned = returned }.ChangeAsync(job with { Query = bound }, stop),
             cancellationToken);
@@ -208,12 +213,6 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         return _space.Pod?.Narrow(disk, _cache.Measure() + _folder.MeasureUncached()) ?? disk;
     }
 
-    private static async Task<QueryShape> ReadShapeAsync(WorkerProcess worker, QueryJob job, CancellationToken stop)
-    {
-        WorkerAnswer shape = await worker.CallAsync(new(WorkerAction.Describe, job.Statement.Sql) { Parameters = job.Parameters }, stop);
-        return new QueryShape(shape.Columns, shape.ParameterTypes);
-    }
-
     private static void WarnOfRepeatedNames(QueryJob job)
     {
         if (job.Statement is { Dialect.HasPostgresSemantics: false, Translated: { } columns }
@@ -222,39 +221,6 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
             job.Warn(SqlDialect.DescribeDifference(
                 "A repeated column name gets a suffix, as in id_1. Give each column its own alias"));
         }
-    }
-
-    private static async Task<QueryJob> PrepareAsync(
-        WorkerProcess worker, FileLease files, QueryJob job, CancellationToken stop)
-    {
-        await worker.Views.DefineAsync(job, files, stop);
-        return await BindNumbersAsync(worker, await MakeExactAsync(worker, files, job, stop), stop);
-    }
-
-    /// <summary>A translation has exact literals already, but the views that it reads may have DuckDB's dialect.</summary>
-    private static async Task<QueryJob> MakeExactAsync(
-        WorkerProcess worker, FileLease files, QueryJob job, CancellationToken stop)
-    {
-        QueryJob translated = await worker.Views.Translations.TranslateAsync(job, stop);
-        if (translated.Statement.Translated is null)
-        {
-            return await new ExactValues(worker, files, job, stop).RepairAsync();
-        }
-
-        if (job.Statement.Views.Count > job.Objects.Count)
-        {
-            QueryJob onlyViews = job with { Statement = job.Statement with { Sql = "SELECT 1" }, Parameters = [] };
-            await new ExactValues(worker, files, onlyViews, stop).RepairAsync();
-        }
-
-        return translated;
-    }
-
-    private static async Task<QueryJob> BindNumbersAsync(WorkerProcess worker, QueryJob job, CancellationToken stop)
-    {
-        QueryJob bound = await ExactNumbers.BindAsync(job, sample => ReadShapeAsync(worker, sample, stop));
-        await new EditCheck(job.Statement.Sql, worker.ReadTextAsync).DemandSafeAsync(bound.Statement.Sql, stop);
-        return bound;
     }
 
     private static async Task<T> OnLocalFilesAsync<T>(Func<Task<T>> work)
@@ -266,71 +232,6 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or System.ComponentModel.Win32Exception)
         {
             throw new TableException(TableError.Unavailable, $"SQL cannot use its directory or start a worker: {failure.Message}", failure);
-        }
-    }
-
-    /// <summary>The limit is for both together. No worker waits while files are fetched.</summary>
-    private Task<T> FetchAndRunAsync<T>(
-        QueryJob job, TimeSpan limit, Func<WorkerProcess, QueryJob, CancellationToken, Task<T>> work,
-        CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
-    {
-        long began = Stopwatch.GetTimestamp();
-        using FileLease files = new(_cache, job.Statement.Columns);
-        try
-        {
-            QueryJob fetched = await FetchAsync(job, files, limit, cancellationToken);
-            return await _readers.RunAsync(limit, Stopwatch.GetElapsedTime(began), async (worker, stop) =>
-            {
-                await worker.Optimizers.ApplyAsync(fetched, stop);
-                worker.Views.Translations.SetTables(fetched, files);
-                QueryJob bound = await PrepareAsync(worker, files, fetched, stop);
-                try
-                {
-                    return await work(worker, bound, stop);
-                }
-                catch (TableException failure) when (DeletedRows.MayHaveCaused(failure, fetched))
-                {
-                    bound = await PrepareAsync(worker, files, fetched with { RemovesDeletedRowsFirst = true }, stop);
-                    return await work(worker, bound, stop);
-                }
-            }, cancellationToken);
-        }
-        catch (Exception failure) when (job.Objects.Count > 0 && ObjectErrors.Translate(failure, job.Objects, files) is { } translated)
-        {
-            throw translated;
-        }
-        catch (TableException failure) when (failure.Position is not null && job.Statement.Edits is { } edits)
-        {
-            throw edits.Relocate(failure);
-        }
-    });
-
-    /// <returns>The job with only those files and rows that were fetched.</returns>
-    private async Task<QueryJob> FetchAsync(QueryJob job, FileLease files, TimeSpan limit, CancellationToken cancellationToken)
-    {
-        using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        stop.CancelAfter(limit);
-        try
-        {
-            ScanPruning pruning = new(
-                _cache, files, (request, token) => _readers.RunAsync(limit, (worker, end) => worker.CallAsync(request, end), token));
-            List<TableScan> scans = [];
-            foreach (TableScan scan in job.Scans)
-            {
-                scans.Add(await pruning.PruneAsync(scan, stop.Token));
-            }
-
-            await files.FetchAsync(scans, stop.Token);
-            NanosecondWarnings.Send(job, scans, files);
-            List<NamedQuery> objects = await _objects.FetchAsync(
-                job, files, (sql, token) => _readers.RunAsync(limit, (worker, end) => worker.ReadTextAsync(sql, end), token), stop.Token);
-            return job with { Scans = scans, Statement = job.Statement with { Views = [.. objects, .. job.Statement.Views] } };
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
-        {
-            throw new TableException(TableError.Stopped, $"The statement was stopped after {limit.TotalSeconds:0.#} s while fetching "
-                + "files. The fetched files stay cached. Run the statement again, narrow it down, "
-                + "or raise the node's query timeout (--tables-query-seconds).");
         }
     }
 }

@@ -1,184 +1,37 @@
-using Cairn.Primitives.Scheduling;
 using Cairn.Sql.Parquet;
-using Cairn.Tables;
-using Cairn.Tables.Iceberg;
-using Cairn.Tables.Schemas;
-using Cairn.Tables.Storage;
-using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Sql.Files;
 
-/// <summary>The local copy of a Parquet file. Of a large one it has only the footer and the chunks that were asked for.</summary>
-/// <remarks>
-/// Invariant: the rest is holes. A view names only columns and rows that were fetched, so no reader meets one.
-/// An object whose columns and rows are all requested is copied without reading a footer, so it can have any format.
-/// Concurrency: fetches take turns. A statement whose bytes are there does not wait for them.
-/// </remarks>
-internal sealed class CachedFile(string key, long sizeBytes, string path, SourceObject? source = null)
+/// <summary>What the cache has of a table's file or of an object.</summary>
+internal abstract class CachedFile
 {
-    /// <summary>A file up to this size is fetched whole.</summary>
-    public const long WholeBytes = 4 << 20;
+    /// <summary>Fetching a gap of this size costs less than another request.</summary>
+    protected const long GapBytes = 128 << 10;
 
-    private const long FirstTailBytes = 256 << 10;
+    protected const long PieceBytes = 16 << 20;
 
-    // A glob reads the footers of thousands of objects.
-    private const long ObjectTailBytes = 64 << 10;
+    /// <summary>The path that DuckDB opens.</summary>
+    public abstract string Path { get; }
 
-    // Any user can supply an object, and parsing a footer takes many times its size in memory, so one is parsed at a time.
-    private const long MaxObjectFooterBytes = 4 << 20;
+    /// <summary>It is known once it has been fetched.</summary>
+    public abstract ParquetFooter Footer { get; }
 
-    // The cache's limit on the number of files assumes footers of about this size.
-    private const long KeptFooterBytes = 4 << 10;
+    public abstract long LocalBytes { get; }
 
-    // Fetching a gap of this size costs less than another request.
-    private const long GapBytes = 128 << 10;
-    private const long PieceBytes = 16 << 20;
-
-    // Another store takes a request for each range, and all of a piece share one time limit.
-    private const int PieceRanges = 32;
-
-    private static readonly Lock ParsingObject = new();
-
-    private readonly AsyncLock _fetching = new();
-    private volatile ParquetFooter? _footer;
-    private volatile RangeSet _fetched = RangeSet.Empty;
-    private volatile bool _hasLocalFooter;
-
-    public string Path => path;
-
-    /// <summary>Null for a file of a table.</summary>
-    public SourceObject? Source => source;
-
-    /// <summary>It is known after the first fetch.</summary>
-    /// <remarks>That of a file from this node is read when it is needed, since most files of folds are never queried.</remarks>
-    public ParquetFooter Footer => _footer ??= ParseFooter();
-
-    public long LocalBytes => _fetched.SizeBytes;
-
-    /// <summary>Statements that use it. The cache's lock guards this and the next.</summary>
+    /// <summary>The number of statements that use it. The cache's lock guards this and the next.</summary>
     public int Users { get; set; }
 
     public long LastUse { get; set; }
 
-    private bool IsFooterKnown => _hasLocalFooter || _footer is not null;
+    /// <summary>Deletes its local files. No statement may be using it.</summary>
+    public virtual void Delete() => DeleteIfPresent(Path);
 
-    /// <summary>The file has just been written here.</summary>
-    public void SetWhole() => (_fetched, _hasLocalFooter) = (RangeSet.Empty.With([new(0, sizeBytes)]), true);
-
-    /// <summary>Frees the memory of an object's large footer. Call this only while no statement uses the file.</summary>
-    public void TrimMemory()
+    /// <summary>A cleaner of temporary files may have removed the whole folder.</summary>
+    protected static void DeleteIfPresent(string? path)
     {
-        if (source is not null && _footer?.SizeBytes > KeptFooterBytes)
+        if (File.Exists(path))
         {
-            (_hasLocalFooter, _footer) = (true, null);
+            File.Delete(path);
         }
-    }
-
-    /// <summary>Whether a fetch has nothing to do. A cleaner of temporary files may have removed the file.</summary>
-    /// <remarks>A fetch forgets the ranges before it makes the file anew, so the file is looked at first.</remarks>
-    public bool Has(IReadOnlyList<Column>? columns, RowSpan? span) =>
-        File.Exists(path) && (IsFooterKnown || IsWholeObject(columns, span)) && !GetMissing(columns, span).Any();
-
-    /// <summary>What a fetch would have to copy, once the footer is known.</summary>
-    public IEnumerable<ByteRange> GetMissing(IReadOnlyList<Column>? columns, RowSpan? span) =>
-        LocalBytes == sizeBytes ? [] : GetRanges(columns, span).Select(_fetched.FindMissing).OfType<ByteRange>();
-
-    /// <param name="store">Has the file.</param>
-    /// <param name="columns">Null: all.</param>
-    /// <param name="span">Null: all rows.</param>
-    /// <param name="cancellationToken">A piece that was fetched in part is fetched again.</param>
-    public async Task FetchAsync(ITableStore store, IReadOnlyList<Column>? columns, RowSpan? span, CancellationToken cancellationToken)
-    {
-        using AsyncLock.Holder turn = await _fetching.AcquireAsync(cancellationToken);
-        bool isAbsent = !File.Exists(path);
-        if (isAbsent)
-        {
-            (_hasLocalFooter, _fetched) = (false, RangeSet.Empty);
-            File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite).Dispose();
-        }
-
-        if ((isAbsent || !IsFooterKnown) && !IsWholeObject(columns, span))
-        {
-            bool isWhole = source is null && ((columns is null && span is null) || sizeBytes <= WholeBytes);
-            await FetchFooterAsync(store, isWhole, cancellationToken);
-        }
-
-        // Pieces are recorded one by one, so a statement that runs out of time leaves the next one less to fetch.
-        List<ByteRange> piece = [];
-        long pieceBytes = 0;
-        foreach (ByteRange range in RangeSet.Join(GetMissing(columns, span), GapBytes, PieceBytes))
-        {
-            piece.Add(range);
-            pieceBytes += range.Length;
-            if (pieceBytes >= PieceBytes || piece.Count == PieceRanges)
-            {
-                await CopyAsync(store, piece, cancellationToken);
-                (piece, pieceBytes) = ([], 0);
-            }
-        }
-
-        await (piece.Count > 0 ? CopyAsync(store, piece, cancellationToken) : Task.CompletedTask);
-    }
-
-    private bool IsWholeObject(IReadOnlyList<Column>? columns, RowSpan? span) => source is not null && columns is null && span is null;
-
-    private IEnumerable<ByteRange> GetRanges(IReadOnlyList<Column>? columns, RowSpan? span) => IsWholeObject(columns, span)
-        ? [new(0, sizeBytes)]
-        : (columns?.Select(Footer.Find).OfType<ParquetColumn>() ?? Footer.Columns).SelectMany(column => column.GetRanges(span))
-            .Append(new(sizeBytes - Footer.SizeBytes, Footer.SizeBytes));
-
-    private async Task FetchFooterAsync(ITableStore store, bool isWhole, CancellationToken cancellationToken)
-    {
-        long start = isWhole ? 0 : Math.Max(0, sizeBytes - (source is null ? FirstTailBytes : ObjectTailBytes));
-        await CopyAsync(store, [new(start, sizeBytes - start)], cancellationToken);
-        if (sizeBytes - ReadLocal(ParquetFooter.ReadLength) is var first && first < start)
-        {
-            if (source is not null && sizeBytes - first > MaxObjectFooterBytes)
-            {
-                throw TableException.Invalid($"The footer of {source.Address} exceeds {MaxObjectFooterBytes >> 20} MiB. "
-                    + "Write the file with larger row groups, or load it with cairn sql import.");
-            }
-
-            await CopyAsync(store, [new(first, start - first)], cancellationToken);
-        }
-
-        _footer = ParseFooter();
-    }
-
-    private ParquetFooter ParseFooter()
-    {
-        if (source is null)
-        {
-            return ReadLocal(ParquetFooter.Read);
-        }
-
-        lock (ParsingObject)
-        {
-            return ReadLocal(ParquetFooter.Read);
-        }
-    }
-
-    private T ReadLocal<T>(Func<SafeFileHandle, long, T> read)
-    {
-        try
-        {
-            using SafeFileHandle local = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-            return read(local, sizeBytes);
-        }
-        catch (InvalidDataException failure)
-        {
-            throw source is null
-                ? new TableException(TableError.Damaged, $"The file {key} cannot be read. {failure.Message}", failure)
-                : TableException.Invalid($"{source.Address} cannot be read as Parquet. {failure.Message}");
-        }
-    }
-
-    private async Task CopyAsync(ITableStore store, List<ByteRange> ranges, CancellationToken cancellationToken)
-    {
-        await using FileStream local = new(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite, 0);
-        bool isCopied = source is null
-            ? await store.CopyRangesAsync(key, ranges, local, cancellationToken)
-            : await source.CopyRangesAsync(ranges, local, cancellationToken);
-        _fetched = isCopied ? _fetched.With(ranges) : throw new FileGoneException(key);
     }
 }

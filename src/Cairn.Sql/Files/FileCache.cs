@@ -1,6 +1,5 @@
 using Cairn.Primitives.Memory;
 using Cairn.Tables;
-using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Storage;
 
@@ -9,7 +8,8 @@ namespace Cairn.Sql.Files;
 /// <summary>Local copies of table files and object versions, shared by all workers.</summary>
 /// <remarks>
 /// Invariant: a copy is found by the identity of its file and not by its key, which another engine may use again.
-/// Above its size it removes the files that were used longest ago, but none that a statement is using.
+/// Above its size it removes the files that were used longest ago. It keeps the objects of running statements, but not the copies of
+/// their table files, which are fetched again when they are read.
 /// </remarks>
 internal sealed class FileCache(ScratchFolder folder, ITableStore store, long capacityBytes, MemoryBudget memory)
 {
@@ -18,8 +18,11 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
     // Bounds the number of files, too, whose footers are in memory.
     private const long LeastBytes = 256 << 10;
 
-    // Compaction needs this much, however small the cache is.
+    // A statement may hold this much, however small the cache is.
     private const long LeastLeaseBytes = 1L << 30;
+
+    // Running statements keep this much of their table files, so that a read finds what was fetched ahead for it.
+    private const long WorkingBytes = 128 << 20;
 
     // Their footers take about 64 MiB of the heap.
     private const int FullFileCount = 16_384;
@@ -30,64 +33,68 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
     // A manifest can contain any path, and must not be able to name the copy of an object that another caller has read.
     private readonly Dictionary<(string Identity, bool IsObject), CachedFile> _files = [];
     private long _clock;
+    private long _unmeasuredBytes;
 
     /// <summary>The cache shrinks while its file system is short of space. Null if only its capacity limits it.</summary>
     public ScratchSpace? Space { get; init; }
 
-    /// <summary>Fetches what the scans need, and keeps it until the lease is disposed of.</summary>
-    /// <param name="scans">Their data files and delete files.</param>
-    /// <param name="names">Of the columns that are read, in lower case; null for all.</param>
-    /// <param name="cancellationToken">Stops fetching.</param>
-    public async Task<FileLease> LeaseAsync(
-        IReadOnlyList<TableScan> scans, IReadOnlyList<string>? names, CancellationToken cancellationToken)
+    /// <summary>Runs fetches, a few at a time.</summary>
+    public Task ForEachAsync<T>(IEnumerable<T> items, Func<T, CancellationToken, Task> fetch, CancellationToken cancellationToken) =>
+        items.ToArray() is [_, ..] all
+            ? Parallel.ForEachAsync(
+                all,
+                new ParallelOptions { MaxDegreeOfParallelism = FetchesAtOnce, CancellationToken = cancellationToken },
+                async (item, stop) => await fetch(item, stop))
+            : Task.CompletedTask;
+
+    /// <summary>Fetches what is missing of objects that a lease holds.</summary>
+    public Task FetchAsync(IEnumerable<FileNeed> needs, CancellationToken cancellationToken)
     {
-        FileLease lease = new(this, names);
-        try
+        long leased = 0;
+        void Count(FileNeed need) => CheckFits(Interlocked.Add(ref leased, need.File.LocalBytes));
+
+        ILookup<bool, FileNeed> isPresent = needs.Distinct().ToLookup(need => need.File.Has(need.Columns, need.Span));
+        isPresent[true].ToList().ForEach(Count);
+        return ForEachAsync(
+            isPresent[false],
+            async (need, stop) =>
+            {
+                await need.File.FetchAsync(need.Columns, need.Span, stop);
+                Count(need);
+                MakeRoom(need.File, need.File.LocalBytes);
+            },
+            cancellationToken);
+    }
+
+    /// <summary>Notes that a file grows, and evicts others if the cache or its file system is full.</summary>
+    public void MakeRoom(CachedFile file, long addedBytes)
+    {
+        Touch(file);
+
+        // Measuring takes too long to repeat it for each small fetch.
+        if (Interlocked.Add(ref _unmeasuredBytes, addedBytes) > ScratchSpace.SmallStatementBytes)
         {
-            await lease.FetchAsync(scans, cancellationToken);
-            return lease;
-        }
-        catch
-        {
-            lease.Dispose();
-            throw;
+            Interlocked.Exchange(ref _unmeasuredBytes, 0);
+            FreeSpace(ScratchSpace.SmallStatementBytes);
+            CheckSpace();
         }
     }
 
-    /// <summary>Fetches what is missing of files that a lease holds.</summary>
-    public Task FetchAsync(IEnumerable<FileNeed> needs, CancellationToken cancellationToken)
+    public void Touch(CachedFile file)
     {
-        long leased = 0, unmeasured = 0;
-        void Count(FileNeed need) => CheckFits(Interlocked.Add(ref leased, need.File.LocalBytes));
-
-        List<FileNeed> missing = [];
-        foreach (FileNeed need in needs.Distinct())
+        lock (_gate)
         {
-            if (need.File.Has(need.Columns, need.Span))
-            {
-                Count(need);
-            }
-            else
-            {
-                missing.Add(need);
-            }
+            file.LastUse = ++_clock;
         }
+    }
 
-        return missing.Count == 0 ? Task.CompletedTask : Parallel.ForEachAsync(
-            missing,
-            new ParallelOptions { MaxDegreeOfParallelism = FetchesAtOnce, CancellationToken = cancellationToken },
-            async (need, stop) =>
-            {
-                await need.File.FetchAsync(store, need.Columns, need.Span, stop);
-                Count(need);
-
-                // Measuring the space takes too long to repeat it for each small file.
-                if (Interlocked.Add(ref unmeasured, need.File.LocalBytes) > ScratchSpace.SmallStatementBytes)
-                {
-                    Interlocked.Exchange(ref unmeasured, 0);
-                    CheckSpace();
-                }
-            });
+    /// <inheritdoc cref="TableFile.Pin"/>
+    public void Pin(IEnumerable<TableFile> files, bool isPinned)
+    {
+        lock (_gate)
+        {
+            files.ToList().ForEach(file => file.Pin(isPinned));
+        }
     }
 
     /// <summary>Returns the space that the cached files take.</summary>
@@ -132,26 +139,50 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
     /// <summary>Takes in a file that a worker has written, since the next query will want it.</summary>
     public void Adopt(DataFile file, string path)
     {
-        CachedFile cached = new(file.Key, file.SizeBytes, folder.NewCachePath()) { Users = 1 };
-        File.Move(path, cached.Path);
-        cached.SetWhole();
-        lock (_gate)
+        TableFile cached = Use(file);
+        try
         {
-            _files[(file.Identity, false)] = cached;
+            cached.Adopt(path);
         }
-
-        Release([cached]);
+        finally
+        {
+            Release([cached]);
+        }
     }
 
-    public CachedFile Use(DataFile file)
+    public TableFile Use(DataFile file)
     {
         lock (_gate)
         {
-            return Use(EntryOf(file), file.Key, file.SizeBytes, null);
+            return Use(EntryOf(file), () => new TableFile(file.Key, file.SizeBytes, store, folder));
         }
     }
 
-    public CachedFile Use(SourceObject source) => Use((source.Identity, true), source.Identity, source.SizeBytes, source);
+    public CachedObject Use(SourceObject source) => Use((source.Identity, true), () => new CachedObject(source, folder.NewCachePath()));
+
+    /// <summary>Removes those of these files that no statement is using.</summary>
+    public void Forget(IEnumerable<DataFile> files)
+    {
+        List<CachedFile> evicted = [];
+        lock (_gate)
+        {
+            foreach ((string, bool) key in files.Select(EntryOf))
+            {
+                if (_files.GetValueOrDefault(key) is { Users: 0 } cached)
+                {
+                    _files.Remove(key);
+                    evicted.Add(cached);
+                }
+            }
+        }
+
+        evicted.ForEach(file => file.Delete());
+    }
+
+    /// <summary>Removes files until the file system has this much space beyond its reserve, or until none can be removed.</summary>
+    public void FreeSpace(long wantedBytes) => Release([], wantedBytes);
+
+    public void Release(IEnumerable<CachedFile> used) => Release(used, wantedBytes: 0);
 
     /// <summary>A file that this node has written gets its final identity with its commit. Call this under the lock.</summary>
     private (string, bool) EntryOf(DataFile file)
@@ -165,74 +196,65 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
         return entry;
     }
 
-    private CachedFile Use((string, bool) entry, string key, long sizeBytes, SourceObject? source)
+    private T Use<T>((string, bool) entry, Func<T> create)
+        where T : CachedFile
     {
         lock (_gate)
         {
-            CachedFile cached = _files.GetValueOrDefault(entry) ?? (_files[entry] = new(key, sizeBytes, folder.NewCachePath(), source));
+            CachedFile cached = _files.GetValueOrDefault(entry) ?? (_files[entry] = create());
             cached.Users++;
-            return cached;
+            return (T)cached;
         }
     }
-
-    /// <summary>Removes those of these files that no statement is using.</summary>
-    public void Forget(IEnumerable<DataFile> files)
-    {
-        List<string> evicted = [];
-        lock (_gate)
-        {
-            foreach ((string, bool) key in files.Select(EntryOf))
-            {
-                if (_files.GetValueOrDefault(key) is { Users: 0 } cached)
-                {
-                    _files.Remove(key);
-                    evicted.Add(cached.Path);
-                }
-            }
-        }
-
-        Delete(evicted);
-    }
-
-    /// <summary>Removes unused files until the file system has this much space beyond its reserve, or until none are left.</summary>
-    public void FreeSpace(long wantedBytes) => Release([], wantedBytes);
-
-    public void Release(IEnumerable<CachedFile> used) => Release(used, wantedBytes: 0);
 
     private void Release(IEnumerable<CachedFile> used, long wantedBytes)
     {
         long missingBytes = Space is null ? 0 : wantedBytes - Space.ReadSpareBytes();
         static long SizeOf(CachedFile file) => Math.Max(LeastBytes, file.LocalBytes);
-        List<string> evicted = [];
+        List<CachedFile> evicted = [];
         lock (_gate)
         {
             foreach (CachedFile file in used)
             {
                 (file.Users, file.LastUse) = (file.Users - 1, ++_clock);
-                if (file is { Users: 0, Source.IsEncrypted: true })
+                if (file is CachedObject { Users: 0, Source.IsEncrypted: true } secret)
                 {
-                    _files.Remove((file.Source.Identity, true));
-                    evicted.Add(file.Path);
+                    _files.Remove((secret.Source.Identity, true));
+                    evicted.Add(file);
                 }
-                else if (file.Users == 0)
+                else if (file is CachedObject { Users: 0 } idle)
                 {
-                    file.TrimMemory();
+                    idle.TrimMemory();
                 }
             }
 
-            long excess = Math.Max(_files.Values.Sum(SizeOf) - capacityBytes, missingBytes);
+            long excess = Math.Max(_files.Values.Sum(file => file.Users > 0 ? file.LocalBytes : SizeOf(file)) - capacityBytes, missingBytes);
             bool IsOverfull() => excess > 0 || _files.Count > _maxFiles;
             foreach ((var key, CachedFile file) in !IsOverfull() ? [] : _files.Where(pair => pair.Value.Users == 0)
                 .OrderBy(pair => pair.Value.LastUse).TakeWhile(_ => IsOverfull()))
             {
                 excess -= SizeOf(file);
                 _files.Remove(key);
-                evicted.Add(file.Path);
+                evicted.Add(file);
+            }
+
+            if (excess > 0)
+            {
+                EvictCopies(excess, keptBytes: missingBytes > 0 ? ScratchSpace.SmallStatementBytes : WorkingBytes);
             }
         }
 
-        Delete(evicted);
+        evicted.ForEach(file => file.Delete());
     }
 
-    private static void Delete(List<string> paths) => paths.Where(File.Exists).ToList().ForEach(File.Delete);
+    /// <summary>Takes copies away from running statements. Call this under the lock.</summary>
+    private void EvictCopies(long excessBytes, long keptBytes)
+    {
+        TableFile[] files = [.. _files.Values.OfType<TableFile>().OrderBy(file => file.LastUse)];
+        excessBytes = Math.Min(excessBytes, files.Sum(file => file.LocalBytes) - keptBytes);
+        foreach (TableFile file in files.TakeWhile(_ => excessBytes > 0))
+        {
+            excessBytes -= file.Evict();
+        }
+    }
 }

@@ -1,63 +1,87 @@
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
-using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Sql.Files;
 
-/// <summary>The local files of one statement.</summary>
-internal sealed class FileLease(FileCache cache, IReadOnlyList<string>? names) : IDisposable
+/// <summary>The local files of one statement. Its worker can read only these on demand.</summary>
+/// <remarks>Concurrency: one caller, except that any number of reads may be served while that caller waits for the worker.</remarks>
+internal sealed class FileLease(FileCache cache) : IDisposable
 {
-    private readonly Dictionary<(string Path, long SnapshotId), CachedFile> _files = [];
-    private readonly Dictionary<string, CachedFile> _objects = [];
+    private readonly Dictionary<(string Path, long SnapshotId), TableFile> _files = [];
+    private readonly Dictionary<string, CachedObject> _objects = [];
+    private readonly Dictionary<string, TableFile> _prepared = [];
+    private readonly Dictionary<TableFile, string> _pinned = [];
+    private Lazy<ReadAhead> _readAhead = new(static () => new ReadAhead([]));
 
-    public CachedFile Take(DataFile file) =>
+    public bool HasTableFiles => _prepared.Count > 0;
+
+    public TableFile Take(DataFile file) =>
         _files.GetValueOrDefault((file.Path, file.SnapshotId)) ?? (_files[(file.Path, file.SnapshotId)] = cache.Use(file));
 
-    public CachedFile Take(SourceObject source) =>
+    public CachedObject Take(SourceObject source) =>
         _objects.GetValueOrDefault(source.Identity) ?? (_objects[source.Identity] = cache.Use(source));
 
-    /// <summary>The columns that a view may name. If all files are small it has all, so that a message can suggest the right one.</summary>
-    public IReadOnlyList<Column> ColumnsOf(TableScan scan)
+    /// <summary>Returns the path under which the worker reads a file.</summary>
+    public string PathOf(CachedFile file) => file is TableFile own && _pinned.TryGetValue(own, out string? whole) ? whole : file.Path;
+
+    /// <summary>Fetches the footers of the data files and delete files, after which a worker can open them.</summary>
+    public async Task PrepareAsync(IReadOnlyList<TableScan> scans, CancellationToken cancellationToken)
     {
-        if (scan.ReadsOnlyIds)
-        {
-            return [.. scan.Columns.Where(KeyColumns.Includes)];
-        }
-
-        if (names is null || scan.Files.All(rows => rows.File.SizeBytes <= CachedFile.WholeBytes))
-        {
-            return scan.Columns;
-        }
-
-        Column[] named = [.. scan.Columns.Where(column =>
-            names.Contains(column.Name.ToLowerInvariant()) || (scan.HasUniqueIds && KeyColumns.Includes(column)))];
-        // A view needs a column, and timestamps take little room.
-        return named.Length > 0 ? named : [scan.Columns.FirstOrDefault(column => column == FixedColumns.Timestamp) ?? scan.Columns[0]];
+        ScanFile[] rows = [.. scans.SelectMany(scan => scan.Files)];
+        TableFile[] data = Array.ConvertAll(rows, each => Take(each.File));
+        TableFile[] all = [.. data.Concat(rows.SelectMany(each => each.Deletes).Select(Take)).Distinct()];
+        await cache.ForEachAsync(all.Where(file => !file.IsPrepared), (file, stop) => file.PrepareAsync(stop), cancellationToken);
+        Array.ForEach(all, file => _prepared[Path.GetFileName(file.Path)] = file);
+        _readAhead = new(() => new ReadAhead(data));
     }
 
-    /// <summary>Fetches what the views of these scans read: their data files and delete files.</summary>
-    public Task FetchAsync(IReadOnlyList<TableScan> scans, CancellationToken cancellationToken)
+    /// <summary>Fetches all of the prepared files and keeps them, for a worker that cannot read on demand.</summary>
+    public async Task FetchWholeAsync(CancellationToken cancellationToken)
     {
-        List<FileNeed> needs = [];
-        foreach (TableScan scan in scans)
+        cache.CheckFits(_prepared.Values.Sum(file => file.SizeBytes));
+        TableFile[] added = [.. _prepared.Values.Where(file => _pinned.TryAdd(file, ""))];
+        cache.Pin(added, isPinned: true);
+        await cache.ForEachAsync(_pinned.Keys, (file, stop) => file.FetchAsync([new(0, file.SizeBytes)], stop), cancellationToken);
+        foreach (TableFile file in _prepared.Values)
         {
-            IReadOnlyList<Column>? columns = names is null && !scan.ReadsOnlyIds ? null : ColumnsOf(scan);
-            needs.AddRange(scan.Files.Select(rows =>
-            {
-                IReadOnlyList<Column>? read = rows.OnlyColumns is null ? columns : rows.Restrict(scan.Columns);
-                return new FileNeed(Take(rows.File), read is null ? null : rows.WithKeyColumns(read), rows.Span);
-            }));
-            needs.AddRange(scan.Files.SelectMany(rows => rows.Deletes).DistinctBy(file => file.Path)
-                .Select(file => new FileNeed(Take(file), null, null)));
+            _pinned[file] = (await file.FetchAsync([new(0, file.SizeBytes)], cancellationToken)).Path;
+        }
+    }
+
+    public async Task<ReadResponse> ServeAsync(ReadRequest read, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (!_prepared.TryGetValue(read.Name, out TableFile? file) || read.Offset < 0 || read.Offset >= file.SizeBytes)
+        {
+            return new ReadResponse(read.Number, null, null);
         }
 
-        return cache.FetchAsync(needs, cancellationToken);
+        ByteRange range = new(read.Offset, Math.Clamp(read.Length, 1, file.SizeBytes - read.Offset));
+        cache.Touch(file);
+        LocalCopy? copy = file.Find([range]);
+        if (copy is null)
+        {
+            await cache.ForEachAsync(
+                _readAhead.Value.Plan(file, range),
+                async (ranges, stop) =>
+                {
+                    cache.MakeRoom(ranges.Key, ranges.Sum(one => one.Length));
+                    await ranges.Key.FetchAsync([.. ranges], stop);
+                },
+                cancellationToken);
+            copy = await file.FetchAsync([range], cancellationToken);
+        }
+
+        return new ReadResponse(read.Number, copy.Path, copy.Ranges.FindAround(read.Offset));
     }
 
     public void Dispose()
     {
-        cache.Release(_files.Values.Concat(_objects.Values));
+        cache.Pin(_pinned.Keys, isPinned: false);
+        cache.Release([.. _files.Values, .. _objects.Values]);
+        _pinned.Clear();
+        _prepared.Clear();
         _files.Clear();
         _objects.Clear();
     }

@@ -43,7 +43,8 @@ internal sealed class RangeSet
         return start >= range.End ? null : new ByteRange(start, (FindAround(range.End - 1)?.Offset ?? range.End) - start);
     }
 
-    private ByteRange? FindAround(long offset)
+    /// <summary>The range that contains this byte; null if the byte is not there.</summary>
+    public ByteRange? FindAround(long offset)
     {
         for (int low = 0, high = _ranges.Count; low < high;)
         {

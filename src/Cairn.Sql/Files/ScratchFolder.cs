@@ -53,7 +53,7 @@ internal sealed class ScratchFolder(string parent) : IDisposable
     public string NewTemporaryPath() =>
         Path.Combine(Ensure(TemporaryName), $"{Interlocked.Increment(ref _names)}.parquet");
 
-    public string NewCachePath() => Path.Combine(CachePath, $"{Interlocked.Increment(ref _names)}.parquet");
+    public string NewCachePath(string ending = ".parquet") => Path.Combine(CachePath, $"{Interlocked.Increment(ref _names)}{ending}");
 
     public string NewWorkerFolder() => Ensure($"worker-{Interlocked.Increment(ref _names)}");
 

@@ -4,10 +4,11 @@ namespace Cairn.Sql.Scans;
 
 /// <summary>Writes the SQL that reads Parquet files of one schema under the name "source".</summary>
 /// <remarks>Invariant: DuckDB uses a statistic of the files only where it gives the result of a full scan.</remarks>
-internal sealed class ParquetScan(IReadOnlyList<CachedFile> files)
+internal sealed class ParquetScan(IReadOnlyList<CachedFile> files, FileLease? lease = null)
 {
     /// <summary>The call of the table function, without an alias.</summary>
-    public string Reader => ScanSql.Read(files.Select(file => file.Path), files.Any(file => file.Footer.MayHideNaN));
+    public string Reader =>
+        ScanSql.Read(files.Select(file => lease?.PathOf(file) ?? file.Path), files.Any(file => file.Footer.MayHideNaN));
 
     /// <summary>Casts an integer column to a wider integer type.</summary>
     /// <remarks>

@@ -16,6 +16,9 @@ internal static class ScanSql
     public const string File = ChangeJob.FileColumn;
     public const string Position = ChangeJob.PositionColumn;
 
+    /// <summary>Each file with a span is a branch of the view, which takes time to plan. Further files are read in full.</summary>
+    public const int MaxSpans = 16;
+
     /// <param name="paths">Local files.</param>
     /// <param name="mayHideNaN">Their bounds may leave out NaN, so DuckDB must not rely on their upper bounds.</param>
     public static string Read(IEnumerable<string> paths, bool mayHideNaN = true) =>
@@ -28,7 +31,7 @@ internal static class ScanSql
     /// <param name="hasPositions">Adds the columns File and Position. The scan has no log then.</param>
     public static string Select(TableScan scan, FileLease files, string? log, bool hasPositions)
     {
-        IReadOnlyList<Column> columns = files.ColumnsOf(scan);
+        IReadOnlyList<Column> columns = scan.Columns;
         string names = SqlText.List(columns.Select(column => SqlText.Name(column.Name)));
         string shown = hasPositions ? $"{names}, {File}, {Position}" : names;
         // A file with a span is a group of its own. The files before it and behind it stay apart, which keeps the rows in order.
@@ -51,16 +54,17 @@ internal static class ScanSql
                 : ""));
         }
 
-        return parts.Count > 0
-            ? string.Join(" UNION ALL ", parts)
-            : $"SELECT {shown} FROM (SELECT {Nulls(columns)}, 0 AS {File}, 0::BIGINT AS {Position}) WHERE false";
+        return parts.Count > 0 ? string.Join(" UNION ALL ", parts) : SelectNone(columns, hasPositions);
     }
+
+    public static string SelectNone(IReadOnlyList<Column> columns, bool hasPositions) =>
+        $"SELECT {Nulls(columns)}{(hasPositions ? $", 0 AS {File}, 0::BIGINT AS {Position}" : "")} WHERE false";
 
     /// <summary>Reads files of one schema as "source". Aliases keep their columns from hiding file_index and file_row_number.</summary>
     public static string Source(IReadOnlyList<DataFile> group, FileLease files)
     {
         string aliases = SqlText.List(files.Take(group[0]).Footer.Columns.Select((_, index) => $"c{index}"));
-        return $"{new ParquetScan([.. group.Select(files.Take)]).Reader} AS source({aliases})";
+        return $"{new ParquetScan([.. group.Select(files.Take)], files).Reader} AS source({aliases})";
     }
 
     /// <summary>Picks the number that belongs to the current file of "source".</summary>
@@ -110,7 +114,7 @@ internal static class ScanSql
         string numbers = SqlText.List(group.Select(rows => $"({SqlText.Text(rows.Item.File.Path)}, {rows.Index})"));
         return deletes.Length == 0 ? select : $"""
             {select} ANTI JOIN (
-                SELECT number AS {File}, pos AS {Position} FROM {Read(deletes.Select(file => files.Take(file).Path))}
+                SELECT number AS {File}, pos AS {Position} FROM {Read(deletes.Select(file => files.PathOf(files.Take(file))))}
                 JOIN (VALUES {numbers}) f(file_path, number) USING (file_path)) USING ({File}, {Position})
             """;
     }

@@ -32,10 +32,10 @@ internal sealed class ObjectViews(FileCache cache, CsvDetector detectCsv, Memory
     {
         await FetchFootersAsync(job, lease, cancellationToken);
         List<NamedQuery> views = [];
-        Dictionary<CachedFile, long> sizes = [];
+        Dictionary<CachedObject, long> sizes = [];
         foreach (ObjectScan scan in job.Objects)
         {
-            CachedFile[] files = [.. scan.Objects.Select(lease.Take)];
+            CachedObject[] files = [.. scan.Objects.Select(lease.Take)];
             ObjectSelect? select = null;
             List<FileNeed> needs = [.. files.Select(file => new FileNeed(file, null, null))];
             if (IsParquet(scan))
@@ -46,7 +46,7 @@ internal sealed class ObjectViews(FileCache cache, CsvDetector detectCsv, Memory
             }
 
             // A single object can be larger than the local drive, so the size is checked before anything is fetched.
-            foreach ((CachedFile file, var columns, var span) in needs)
+            foreach ((CachedObject file, var columns, var span) in needs)
             {
                 sizes[file] = file.LocalBytes + RangeSet.Empty.With(file.GetMissing(columns, span)).SizeBytes;
             }
@@ -69,8 +69,8 @@ internal sealed class ObjectViews(FileCache cache, CsvDetector detectCsv, Memory
     private async Task FetchFootersAsync(QueryJob job, FileLease lease, CancellationToken cancellationToken)
     {
         long sizeBytes = 0, maxBytes = memory.ScaleCache(MaxFooterBytes);
-        IEnumerable<CachedFile> files = job.Objects.Where(IsParquet).SelectMany(scan => scan.Objects).Select(lease.Take).Distinct();
-        foreach (CachedFile[] step in files.Chunk(FootersPerStep))
+        IEnumerable<CachedObject> files = job.Objects.Where(IsParquet).SelectMany(scan => scan.Objects).Select(lease.Take).Distinct();
+        foreach (CachedObject[] step in files.Chunk(FootersPerStep))
         {
             await cache.FetchAsync(step.Select(file => new FileNeed(file, [], null)), cancellationToken);
             sizeBytes += step.Sum(file => (long)file.Footer.SizeBytes);
@@ -82,7 +82,7 @@ internal sealed class ObjectViews(FileCache cache, CsvDetector detectCsv, Memory
     }
 
     private async Task<IReadOnlyList<string>> DescribeAsync(
-        CachedFile file, WorkerQuery ask, CancellationToken cancellationToken)
+        CachedObject file, WorkerQuery ask, CancellationToken cancellationToken)
     {
         if (_types.Find(file.Footer.Signature) is { } known)
         {
@@ -93,14 +93,14 @@ internal sealed class ObjectViews(FileCache cache, CsvDetector detectCsv, Memory
             await ask($"SELECT column_type FROM (DESCRIBE FROM {ScanSql.Read([file.Path])})", cancellationToken);
         if (types.Count != file.Footer.Columns.Count)
         {
-            throw TableException.Invalid($"The schema of {file.Source!.Address} is damaged. Write the file again.");
+            throw TableException.Invalid($"The schema of {file.Source.Address} is damaged. Write the file again.");
         }
 
         return _types.Put(file.Footer.Signature, types, types.Sum(type => (2L * type.Length) + StringBytes));
     }
 
     private async Task<ObjectSelect> SelectTextAsync(
-        ObjectScan scan, CachedFile[] files, WorkerQuery ask, CancellationToken cancellationToken)
+        ObjectScan scan, CachedObject[] files, WorkerQuery ask, CancellationToken cancellationToken)
     {
         // A path is never reused for other content.
         ObjectOptions options = scan.Reference.Options;

@@ -17,8 +17,8 @@ namespace Cairn.Sql.Sources;
 /// <param name="names">The names that the statement may use as columns, in lower case. Null means all.</param>
 /// <param name="describe">Returns the SQL types of the columns of a file.</param>
 internal sealed class ParquetObjects(
-    ObjectScan scan, IReadOnlyList<CachedFile> files, IReadOnlyList<string>? names,
-    Func<CachedFile, Task<IReadOnlyList<string>>> describe)
+    ObjectScan scan, IReadOnlyList<CachedObject> files, IReadOnlyList<string>? names,
+    Func<CachedObject, Task<IReadOnlyList<string>>> describe)
 {
     private static readonly RowSpan NoRows = new(0, -1);
 
@@ -79,7 +79,7 @@ internal sealed class ParquetObjects(
         return columns.Zip(used).All(pair => ReferenceEquals(footer.Find(pair.First), pair.Second)) ? columns : null;
     }
 
-    private static ParquetColumn? Find(CachedFile file, string name) =>
+    private static ParquetColumn? Find(CachedObject file, string name) =>
         file.Footer.Columns.FirstOrDefault(column => Ascii.EqualsIgnoreCase(column.Field.Name, name));
 
     private IEnumerable<string> ListWarnings(List<FileNeed> needs) => needs.SelectMany(need => need.File.Footer.Columns)
@@ -90,10 +90,10 @@ internal sealed class ParquetObjects(
     /// <returns>The rows to read from each file, or null for all of its rows.</returns>
     private List<RowSpan?> ChooseSpans()
     {
-        Func<CachedFile, IEnumerable<RowSpan>>[] exclusions = [.. scan.Reference.Filters.Select(ToExclusion)];
+        Func<CachedObject, IEnumerable<RowSpan>>[] exclusions = [.. scan.Reference.Filters.Select(ToExclusion)];
         List<RowSpan?> spans = [];
         (long wanted, int partial) = (scan.Reference.MaxRows, 0);
-        foreach (CachedFile file in files)
+        foreach (CachedObject file in files)
         {
             IReadOnlyList<RowSpan> groups = file.Footer.Groups;
             RowSpan? span = null;
@@ -103,7 +103,7 @@ internal sealed class ParquetObjects(
                 wanted -= group.Last - group.First + 1;
             }
 
-            bool isWhole = span is not null && (span == new RowSpan(0, groups[^1].Last) || ++partial > ScanPruning.MaxSpans);
+            bool isWhole = span is not null && (span == new RowSpan(0, groups[^1].Last) || ++partial > ScanSql.MaxSpans);
             spans.Add(isWhole ? null : span ?? NoRows);
         }
 
@@ -111,7 +111,7 @@ internal sealed class ParquetObjects(
     }
 
     /// <summary>Returns a function that finds the row groups whose bounds rule out all alternatives of a filter.</summary>
-    private Func<CachedFile, IEnumerable<RowSpan>> ToExclusion(IReadOnlyList<ColumnCondition> filter)
+    private Func<CachedObject, IEnumerable<RowSpan>> ToExclusion(IReadOnlyList<ColumnCondition> filter)
     {
         // If the objects disagree about the type, the statement compares converted values, to which the bounds do not apply.
         string name = filter[0].Column;

@@ -19,10 +19,10 @@ namespace Cairn.Sql.Values;
 /// Invariant: DuckDB binds or runs a changed text only after it has passed <see cref="EditCheck"/>.
 /// </remarks>
 /// <param name="worker">A worker that has the views of the job.</param>
-/// <param name="files">The files of these views.</param>
+/// <param name="files">The files of these views, or null if they read stand-ins.</param>
 /// <param name="job">The statement.</param>
 /// <param name="stop">Interrupts the worker.</param>
-internal sealed class ExactValues(WorkerProcess worker, FileLease files, QueryJob job, CancellationToken stop)
+internal sealed class ExactValues(WorkerProcess worker, FileLease? files, QueryJob job, CancellationToken stop)
 {
     // The definition of a macro, and the text that precedes the SELECT of a view, are shorter than this.
     private const int MarginBytes = 4_096;

@@ -22,4 +22,7 @@ internal enum WorkerAction
 
     /// <summary>Translates a checked SELECT of the PostgreSQL port. The request and the response are JSON texts.</summary>
     Translate,
+
+    /// <summary>Makes the worker read placeholders on demand. The answer has a text if that works.</summary>
+    RedirectReads,
 }

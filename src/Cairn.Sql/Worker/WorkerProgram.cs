@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using System.Text;
+using Cairn.Sql.Files;
 using Cairn.Sql.Planning;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
@@ -51,7 +52,9 @@ public static class WorkerProgram
         SessionThread.RunLowered(connection.Open);
         DecimalCasts.Register(connection);
         FunctionHost.Register(connection);
-        WorkerSession session = new(connection, Path.Combine(folder, OutputName));
+        Lock sending = new();
+        RedirectedReads reads = new(read => Send([(byte)ReadRequest.Mark, .. JsonText.Encode(read), (byte)'\n']));
+        WorkerSession session = new(connection, Path.Combine(folder, OutputName), reads);
         // The order matters: after the last two, no statement can change any of the others.
         if (session.Answer(new WorkerRequest(WorkerAction.Run, $"""
             SET autoinstall_known_extensions = false; SET autoload_known_extensions = false; SET allow_community_extensions = false;
@@ -74,12 +77,21 @@ public static class WorkerProgram
 
         using BlockingCollection<WorkerRequest> requests = [];
         SessionThread thread = new();
-        new Thread(() => Listen(input, requests, connection, thread)) { IsBackground = true }.Start();
-        thread.Repeat(() => output.Write([.. JsonText.Encode(watch.Run(session, requests.Take())), (byte)'\n']));
+        new Thread(() => Listen(input, requests, connection, thread, reads)) { IsBackground = true }.Start();
+        thread.Repeat(() => Send([.. JsonText.Encode(watch.Run(session, requests.Take())), (byte)'\n']));
         return 0;
+
+        void Send(byte[] line)
+        {
+            lock (sending)
+            {
+                output.Write(line);
+            }
+        }
     }
 
-    private static void Listen(Stream input, BlockingCollection<WorkerRequest> requests, DuckDBConnection connection, SessionThread thread)
+    private static void Listen(
+        Stream input, BlockingCollection<WorkerRequest> requests, DuckDBConnection connection, SessionThread thread, RedirectedReads reads)
     {
         using StreamReader lines = new(input, Encoding.UTF8, false, 64 << 10);
         while (lines.ReadLine() is { } line)
@@ -91,6 +103,10 @@ public static class WorkerProgram
             else if (line is [WorkerRequest.Yield])
             {
                 thread.Lower();
+            }
+            else if (line[0] == ReadRequest.Mark)
+            {
+                reads.Take(JsonText.Decode<ReadResponse>(Encoding.UTF8.GetBytes(line[1..]), "A response"));
             }
             else
             {

@@ -9,7 +9,7 @@ using DuckDB.NET.Data;
 namespace Cairn.Sql.Worker;
 
 /// <summary>Answers requests with DuckDB.</summary>
-internal sealed class WorkerSession(DuckDBConnection connection, string outputPath)
+internal sealed class WorkerSession(DuckDBConnection connection, string outputPath, RedirectedReads reads)
 {
     private const string DescribePrefix = "DESCRIBE SELECT * FROM (";
 
@@ -36,6 +36,12 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
             if (request.Action == WorkerAction.Translate)
             {
                 return Translate(request.Sql);
+            }
+
+            if (request.Action == WorkerAction.RedirectReads)
+            {
+                bool works = reads.TryInstall(Path.GetDirectoryName(outputPath)!, sql => Answer(new(WorkerAction.Run, sql)).Texts);
+                return new WorkerAnswer { Texts = works ? [""] : [] };
             }
 
             // The line break ends a comment at the end of the statement.

@@ -81,6 +81,7 @@ internal sealed class IdleWorkers : IAsyncDisposable
 
     private void Return(WorkerLimits limits, WorkerProcess? worker)
     {
+        worker?.Files = null;
         bool isUsable = worker is { IsUsable: true };
         lock (_gate)
         {

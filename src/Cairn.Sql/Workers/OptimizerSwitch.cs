@@ -10,9 +10,12 @@ internal sealed class OptimizerSwitch(WorkerProcess worker)
     // Null while the state of the worker is unknown.
     private string? _disabled = OptimizerRules.AlwaysDisabled;
 
-    public async Task ApplyAsync(QueryJob job, CancellationToken cancellationToken)
+    /// <param name="job">The statement.</param>
+    /// <param name="cancellationToken">Interrupts the worker.</param>
+    /// <param name="further">More optimizers to turn off, each after a comma.</param>
+    public async Task ApplyAsync(QueryJob job, CancellationToken cancellationToken, string further = "")
     {
-        string disabled = OptimizerRules.ListDisabled(job);
+        string disabled = OptimizerRules.ListDisabled(job) + further;
         if (_disabled != disabled)
         {
             _disabled = null;

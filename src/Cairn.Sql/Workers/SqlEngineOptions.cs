@@ -24,6 +24,12 @@ public sealed record SqlEngineOptions
 
     public long CacheBytes { get; init; } = 4L << 30;
 
+    /// <summary>If this is false, workers get whole files, as they do on a system where they cannot read on demand.</summary>
+    public bool ReadsOnDemand { get; init; } = true;
+
+    /// <summary>Receives a sentence for the operator.</summary>
+    public Action<string> Warn { get; init; } = static _ => { };
+
     /// <summary>All workers together stay within its share for queries.</summary>
     public MemoryBudget Budget { get; init; } = MemoryBudget.CreateAmple(TimeProvider.System);
 

@@ -22,13 +22,16 @@ internal sealed class WorkerProcess : IDisposable
     private readonly string _root;
     private readonly string? _dumpFolder;
     private readonly long _oomKills = ReadOomKills();
+    private readonly AsyncLock _sending = new();
+    private readonly Action<string> _warn;
+    private bool? _readsOnDemand;
     private bool _isBroken;
 
     public WorkerProcess(SqlEngineOptions options, WorkerLimits limits, ScratchFolder scratch, FileCache cache)
     {
         (_folder, Limits, _cache) = (scratch.NewWorkerFolder(), limits, cache);
         _root = Path.GetDirectoryName(_folder) + "/";
-        _dumpFolder = options.DumpFolder;
+        (_dumpFolder, _warn, _readsOnDemand) = (options.DumpFolder, options.Warn, options.ReadsOnDemand ? null : false);
         string limitsJson = JsonText.EncodeText(limits with { AllowsCoreFile = _dumpFolder is not null });
         ProcessStartInfo start =
             new(options.WorkerCommand[0], [.. options.WorkerCommand.Skip(1), scratch.CachePath, _folder, limitsJson])
@@ -64,6 +67,9 @@ internal sealed class WorkerProcess : IDisposable
 
     public OptimizerSwitch Optimizers { get; }
 
+    /// <summary>The files whose reads are served while the worker answers a request.</summary>
+    public FileLease? Files { get; set; }
+
     public string InputPath => Path.Combine(_folder, WorkerProgram.InputName);
 
     public string OutputPath => Path.Combine(_folder, WorkerProgram.OutputName);
@@ -71,6 +77,23 @@ internal sealed class WorkerProcess : IDisposable
     /// <summary>It answers, and has left room for the next statement.</summary>
     public bool IsUsable =>
         !_isBroken && !_process.HasExited && Directory.Exists(_folder) && ReadSize() < Limits.ProcessBytes / 2;
+
+    /// <summary>Lets the worker read the prepared files of a lease. Call this before writing SQL that names them.</summary>
+    public async Task OpenAsync(FileLease files, CancellationToken cancellationToken)
+    {
+        Files = files;
+        if (files.HasTableFiles && _readsOnDemand is null)
+        {
+            _readsOnDemand = (await CallAsync(new(WorkerAction.RedirectReads, ""), cancellationToken)).Texts.Count > 0;
+            if (_readsOnDemand == false)
+            {
+                _warn("SQL cannot read the files of tables on demand on this system, so it fetches whole files. "
+                    + "The files of each statement must fit in the cache (--tables-cache-size).");
+            }
+        }
+
+        await (_readsOnDemand == false ? files.FetchWholeAsync(cancellationToken) : Task.CompletedTask);
+    }
 
     public Task RunAsync(string sql, CancellationToken cancellationToken) => CallAsync(new(WorkerAction.Run, sql), cancellationToken);
 
@@ -96,31 +119,12 @@ internal sealed class WorkerProcess : IDisposable
         cancellationToken.ThrowIfCancellationRequested();
         _isBroken = true;
         await SendAsync([.. JsonText.Encode(request), (byte)'\n']);
-        Task<string?> reading = _process.StandardOutput.ReadLineAsync(CancellationToken.None).AsTask();
-        for (long? interrupted = null; !await reading.EndsWithinAsync(WatchInterval, TimeProvider.System);)
-        {
-            await SendAsync([(byte)WorkerRequest.Yield, (byte)'\n']);
-            if (ScratchFolder.Measure(_folder) > ScratchSpace.SmallStatementBytes)
-            {
-                // If this throws, the worker stays broken, so it is ended and its files are removed.
-                _cache.CheckSpace();
-            }
-
-            if (cancellationToken.IsCancellationRequested)
-            {
-                // A request has several statements, and an interrupt between two of them is lost. So it is repeated.
-                await SendAsync([(byte)'\n']);
-                if (Stopwatch.GetElapsedTime(interrupted ??= Stopwatch.GetTimestamp()) > InterruptLimit)
-                {
-                    cancellationToken.ThrowIfCancellationRequested();
-                }
-            }
-        }
-
-        WorkerAnswer answer = JsonText.Decode<WorkerAnswer>(
-            Encoding.UTF8.GetBytes(await reading ?? throw await ExplainEndAsync()), "The worker's response");
+        await using ServedReads reads = new(Files, SendAsync, cancellationToken);
+        string line = await AwaitAnswerAsync(reads, cancellationToken);
+        WorkerAnswer answer = JsonText.Decode<WorkerAnswer>(Encoding.UTF8.GetBytes(line), "The worker's response");
         _isBroken = answer.ErrorKind is "FATAL" or "INTERNAL" or "Out of Memory";
         cancellationToken.ThrowIfCancellationRequested();
+        reads.ThrowIfFailed();
         string message = answer.Message.Replace(_root, "", StringComparison.Ordinal);
         return answer.ErrorKind switch
         {
@@ -136,6 +140,9 @@ internal sealed class WorkerProcess : IDisposable
             },
         };
     }
+
+    /// <summary>Keeps the worker from being used again, because its state is unknown.</summary>
+    public void Retire() => _isBroken = true;
 
     public void Dispose()
     {
@@ -156,6 +163,49 @@ internal sealed class WorkerProcess : IDisposable
         string[] lines = File.Exists(Counters) ? File.ReadAllLines(Counters) : [];
         string? line = lines.FirstOrDefault(each => each.StartsWith(Name, StringComparison.Ordinal));
         return line is null ? 0 : long.Parse(line.AsSpan(Name.Length), CultureInfo.InvariantCulture);
+    }
+
+    private async Task<string> AwaitAnswerAsync(ServedReads reads, CancellationToken cancellationToken)
+    {
+        (long watched, long? interrupted) = (Stopwatch.GetTimestamp(), null);
+        while (true)
+        {
+            Task<string?> reading = _process.StandardOutput.ReadLineAsync(CancellationToken.None).AsTask();
+            while (WatchInterval - Stopwatch.GetElapsedTime(watched) is var left
+                && (left <= TimeSpan.Zero || !await reading.EndsWithinAsync(left, TimeProvider.System)))
+            {
+                await WatchAsync();
+                watched = Stopwatch.GetTimestamp();
+            }
+
+            string line = await reading ?? throw await ExplainEndAsync();
+            if (!line.StartsWith(ReadRequest.Mark))
+            {
+                return line;
+            }
+
+            reads.Start(line);
+        }
+
+        async Task WatchAsync()
+        {
+            await SendAsync([(byte)WorkerRequest.Yield, (byte)'\n']);
+            if (ScratchFolder.Measure(_folder) > ScratchSpace.SmallStatementBytes)
+            {
+                // If this throws, the worker stays broken, so it is ended and its files are removed.
+                _cache.CheckSpace();
+            }
+
+            if (cancellationToken.IsCancellationRequested)
+            {
+                // A request has several statements, and an interrupt between two of them is lost. So it is repeated.
+                await SendAsync([(byte)'\n']);
+                if (Stopwatch.GetElapsedTime(interrupted ??= Stopwatch.GetTimestamp()) > InterruptLimit)
+                {
+                    cancellationToken.ThrowIfCancellationRequested();
+                }
+            }
+        }
     }
 
     private TableException OutOfMemory() => new(
@@ -184,6 +234,7 @@ internal sealed class WorkerProcess : IDisposable
     {
         try
         {
+            using AsyncLock.Holder turn = await _sending.AcquireAsync(CancellationToken.None);
             await _process.StandardInput.BaseStream.WriteAsync(line);
         }
         catch (IOException)

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Cairn.Sql.Dialect;
-using Cairn.Sql.Files;
 using Cairn.Sql.Worker;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
@@ -25,13 +24,13 @@ internal sealed class WorkerTranslations(WorkerProcess worker)
     public void ClearSources() => _sources.Clear();
 
     /// <summary>Notes the declared types and the primary keys of the next statement's tables.</summary>
-    public void SetTables(QueryJob job, FileLease files)
+    public void SetTables(QueryJob job)
     {
         _traits.Clear();
         foreach ((TableReference table, TableScan scan) in job.Statement.Tables.Zip(job.Scans))
         {
             IReadOnlyList<Column> key = scan.HasUniqueIds ? KeyColumns.Of(scan.Columns) : [];
-            AddTraits(table.View, SourceTraits.Of(files.ColumnsOf(scan), key));
+            AddTraits(table.View, SourceTraits.Of(scan.Columns, key));
         }
     }
 

@@ -1,6 +1,7 @@
 using Cairn.Sql.Files;
 using Cairn.Sql.Scans;
 using Cairn.Sql.Worker;
+using Cairn.Tables;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Log;
@@ -32,22 +33,53 @@ internal sealed class WorkerViews(WorkerProcess worker)
 
     public WorkerTranslations Translations { get; } = new(worker);
 
-    /// <summary>Defines the views of a statement over its local files, and drops all others.</summary>
-    public async Task DefineAsync(QueryJob job, FileLease files, CancellationToken cancellationToken)
+    /// <summary>Names the empty table that stands in for the scan at this position of a job.</summary>
+    public static string StandInOf(int index) => $"stand_in_{index}";
+
+    /// <summary>Runs work in one transaction of DuckDB.</summary>
+    public async Task<T> InTransactionAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken)
+    {
+        (string[] views, string[] schemas, string[] logs, string[] tables) = ([.. _views.Keys], [.. _schemas], [.. _logs.Keys], [.. _materialized]);
+        cancellationToken.ThrowIfCancellationRequested();
+        await worker.RunAsync("BEGIN", CancellationToken.None);
+        T result;
+        try
+        {
+            result = await work();
+        }
+        catch (Exception) when (worker.IsUsable)
+        {
+            // The rollback brings back what was there before, in a state that is no longer known.
+            Array.ForEach([.. views, .. _views.Keys], view => _views[view] = null);
+            Array.ForEach([.. logs, .. _logs.Keys], log => _logs[log] = null);
+            _schemas.UnionWith(schemas);
+            _materialized.AddRange(tables);
+            Described = null;
+            await EndTransactionAsync("ROLLBACK");
+            throw;
+        }
+
+        await EndTransactionAsync("COMMIT");
+        return result;
+    }
+
+    /// <summary>Defines the views of a statement over its files, or else over empty stand-ins, and drops all other views.</summary>
+    public async Task DefineAsync(QueryJob job, FileLease? files, CancellationToken cancellationToken)
     {
         (IReadOnlyList<TableReference> tables, IReadOnlyList<NamedQuery> queries) = (job.Statement.Tables, job.Statement.Views);
 
         // The views of named queries are always defined again, because the columns of their tables may have changed.
         await DropAllExceptAsync([.. tables.Select(table => table.View)], cancellationToken);
         Translations.ClearSources();
-        foreach ((TableReference table, TableScan scan) in tables.Zip(job.Scans))
+        foreach ((int index, (TableReference table, TableScan scan)) in tables.Zip(job.Scans).Index())
         {
-            string select = ScanSql.Select(scan, files, await LoadLogAsync(scan, cancellationToken), hasPositions: table.IsTarget);
+            string select = files is null
+                ? await MaterializeAsync(StandInOf(index), ScanSql.SelectNone(scan.Columns, hasPositions: false), cancellationToken)
+                : ScanSql.Select(scan, files, await LoadLogAsync(scan, cancellationToken), hasPositions: table.IsTarget);
             bool removesFirst = job.RemovesDeletedRowsFirst && DeletedRows.MayBeIn(scan);
             select = removesFirst ? DeletedRows.RemoveFirst(select) : select;
-            await DefineAsync(table.View, DeclaredValues.Show(select, files.ColumnsOf(scan)), cancellationToken);
-            IEnumerable<string?[]> columns =
-                files.ColumnsOf(scan).Select(column => new[] { column.Name, column.Type, column.Rules.Type });
+            await DefineAsync(table.View, DeclaredValues.Show(select, scan.Columns), cancellationToken);
+            IEnumerable<string?[]> columns = scan.Columns.Select(column => new[] { column.Name, column.Type, column.Rules.Type });
             Translations.AddSource(table.View, new object[] { table.IsTarget, columns });
         }
 
@@ -56,7 +88,9 @@ internal sealed class WorkerViews(WorkerProcess worker)
             // DuckDB looks up the unqualified names of a view in the view's own schema first.
             string body = $"{TableName.DefaultNamespace}.{query.View.Replace('.', '/')}";
             string sql = await Translations.TranslateAsync(query, cancellationToken);
-            string select = query.IsMaterialized ? await MaterializeAsync(sql, cancellationToken) : sql;
+            string select = query.IsMaterialized
+                ? await MaterializeAsync($"visible_rows_{_materialized.Count}", sql, cancellationToken)
+                : sql;
             Translations.AddSource(query.View, sql);
             await DefineAsync(body, select, cancellationToken);
             await DefineAsync(query.View, $"FROM {SqlText.QualifiedName(body)}", cancellationToken);
@@ -71,6 +105,19 @@ internal sealed class WorkerViews(WorkerProcess worker)
     }
 
     private static string SchemaOf(string view) => view[..view.LastIndexOf('.')];
+
+    private async Task EndTransactionAsync(string verb)
+    {
+        try
+        {
+            await worker.RunAsync(verb, CancellationToken.None);
+        }
+        catch (TableException failure)
+        {
+            worker.Retire();
+            throw new WorkerLostException(failure.Message);
+        }
+    }
 
     private async Task DefineAsync(string view, string select, CancellationToken cancellationToken)
     {
@@ -89,9 +136,9 @@ internal sealed class WorkerViews(WorkerProcess worker)
     }
 
     /// <returns>The SELECT that reads the stored rows.</returns>
-    private async Task<string> MaterializeAsync(string select, CancellationToken cancellationToken)
+    private async Task<string> MaterializeAsync(string name, string select, CancellationToken cancellationToken)
     {
-        string table = $"{WorkerProgram.OwnSchema}.visible_rows_{_materialized.Count}";
+        string table = $"{WorkerProgram.OwnSchema}.{name}";
         _materialized.Add(table);
         await worker.RunAsync($"CREATE OR REPLACE TABLE {table} AS {select}", cancellationToken);
         return $"FROM {table}";

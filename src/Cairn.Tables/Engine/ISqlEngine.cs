@@ -19,6 +19,9 @@ public interface ISqlEngine
 
     Task<QueryOutput> QueryAsync(QueryJob job, CancellationToken cancellationToken);
 
+    /// <summary>Returns a job without the files that its plan rules out at this moment. It suits an estimate, and must not be run.</summary>
+    Task<QueryJob> PruneAsync(QueryJob job, CancellationToken cancellationToken) => Task.FromResult(job);
+
     /// <summary>Finds the types of a query's columns and parameters without reading rows. The job may lack parameter values.</summary>
     Task<QueryShape> DescribeAsync(QueryJob job, CancellationToken cancellationToken);
 

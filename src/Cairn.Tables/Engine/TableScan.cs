@@ -16,9 +16,6 @@ public sealed record TableScan(
     /// <summary>Rows that fail one of these have no effect on the answer, so the engine may leave them out.</summary>
     public IReadOnlyList<ColumnCondition> Conditions { get; init; } = [];
 
-    /// <summary>The statement reads only the column id of this table, regardless of what it reads of other tables.</summary>
-    public bool ReadsOnlyIds { get; init; }
-
     /// <summary>The caller may not see all of its rows, so it must not learn their number or size.</summary>
     public bool HasHiddenRows { get; init; }
 

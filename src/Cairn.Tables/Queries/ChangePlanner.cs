@@ -44,11 +44,6 @@ internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
 
         ResolvedQuery resolved = await new NameResolver(core, planner, request, target).ResolveAsync(statement, cancellationToken);
         QueryJob job = await planner.PlanAsync(resolved, request.Parameters, cancellationToken);
-        if (change is Command.Insert { OnConflict: null or { Action: null } })
-        {
-            job = job with { Scans = [.. job.Scans.Zip(job.Statement.Tables, (scan, use) => scan with { ReadsOnlyIds = use.IsTarget })] };
-        }
-
         return new ChangeJob(pruning?.Apply(job) ?? job, state.Target, query.Kind, table.Columns)
         {
             IsTrial = request.Bulk is { IsTrial: true },

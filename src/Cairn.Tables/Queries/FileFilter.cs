@@ -68,6 +68,8 @@ public static class FileFilter
         // SQL treats a zone in the text differently for each type, and may round what is finer than a microsecond.
         (long Value, long Margin)? constant = (type, condition.Kind) switch
         {
+            ("int" or "long" or "date" or "timestamp" or "timestamptz", ColumnCondition.StoredKind) =>
+                (long.Parse(condition.Value, CultureInfo.InvariantCulture), 0),
             ("int" or "long", "number" or "text") when long.TryParse(condition.Value, CultureInfo.InvariantCulture, out long whole) =>
                 (whole, 0),
             ("timestamp" or "timestamptz", "text" or "time") when TimeText.TryParse(condition.Value, out DateTimeOffset time)

@@ -20,7 +20,7 @@ internal sealed record MergePruning(IReadOnlyList<string> Keys, IReadOnlySet<int
 {
     private const string Missed = "The source of the MERGE returned different rows when it was read again.";
 
-    // The engine fetches all columns of smaller files anyway.
+    // Reading all columns of smaller files costs less than a second query.
     private const long MinFileBytes = 4 << 20;
 
     /// <summary>The first WHEN for matched rows.</summary>

@@ -106,7 +106,12 @@ public sealed class TableQueries
     }
 
     public Task<QueryEstimate> EstimateAsync(QueryRequest request, CancellationToken cancellationToken) =>
-        WithPlanAsync(request, job => Task.FromResult(Estimate(job?.Scans ?? [], job?.Objects ?? [])), cancellationToken);
+        WithPlanAsync(
+            request,
+            async job => job is null
+                ? Estimate([], [])
+                : Estimate((await _core.Parts.Engine.PruneAsync(job, cancellationToken)).Scans, job.Objects),
+            cancellationToken);
 
     /// <summary>Finds the types of a statement's parameters and result, without running it or fetching data files.</summary>
     public async Task<StatementDescription> DescribeAsync(QueryRequest request, CancellationToken cancellationToken)

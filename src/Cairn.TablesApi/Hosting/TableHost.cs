@@ -70,7 +70,8 @@ public sealed class TableHost : IAsyncDisposable
             Remote = _client is null || _model.IsOpen ? null : new RemoteOrigins(_client, _model.Bucket, parts.Time),
             History = _client is null || _model.IsOpen ? null : new ApiKeyHistory(Store, parts.Time),
         };
-        _engine = new SqlEngine(_model.Engine with { Budget = parts.Memory }, Store, CsvDetection.DetectAsync);
+        _engine = new SqlEngine(
+            _model.Engine with { Budget = parts.Memory, Warn = text => Log.Warned(logger, text) }, Store, CsvDetection.DetectAsync);
         parts.Resources.Add(_engine.FindShortage);
         TableService service = new(new TableServiceParts(Store, _engine, _model.Tables, parts.Time, parts.Entropy, parts.Work)
         {

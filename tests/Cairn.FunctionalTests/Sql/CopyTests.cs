@@ -16,7 +16,7 @@ public sealed class CopyTests
         string path = Path.GetTempFileName();
         using DuckDBConnection connection = new("DataSource=:memory:");
         connection.Open();
-        WorkerSession session = new(connection, path);
+        WorkerSession session = new(connection, path, new RedirectedReads(_ => { }));
         session.Answer(new(WorkerAction.Run, "SET errors_as_json = true; SET threads = 2; SET memory_limit = '100MB'"));
 
         Assert.Equal(kind, session.Answer(new(WorkerAction.Copy, $"COPY ({select}) TO '{path}' (FORMAT parquet)")).ErrorKind);

@@ -29,7 +29,7 @@ public sealed class FileCacheTests(SqlTables tables) : IClassFixture<SqlTables>
     }
 
     [Fact]
-    public async Task Beyond_sixteen_files_with_a_span_the_others_are_fetched_in_full()
+    public async Task Of_many_files_only_the_row_groups_that_match_are_fetched()
     {
         // Three row groups, of which only the last and smallest meets the condition.
         byte[] content = await ExportAsync("SELECT i n, md5(i::TEXT) || md5((-i)::TEXT) noise FROM range(250000) t(i)");
@@ -45,7 +45,7 @@ public sealed class FileCacheTests(SqlTables tables) : IClassFixture<SqlTables>
         long before = tables.Bucket.CopiedBytes;
         using QueryOutput output = await tables.Engine.QueryAsync(new QueryJob(statement, [scan], []), default);
         Assert.Equal("""{"c":180,"s":810,"l":11520}""", await new StreamReader(output.Content).ReadLineAsync());
-        Assert.InRange(tables.Bucket.CopiedBytes - before, 2L * content.Length, (3L * content.Length) - 1);
+        Assert.InRange(tables.Bucket.CopiedBytes - before, 1, content.Length);
     }
 
     [Fact]
@@ -58,9 +58,29 @@ public sealed class FileCacheTests(SqlTables tables) : IClassFixture<SqlTables>
         await File.WriteAllBytesAsync(path, content);
         cache.Adopt(file, path);
 
-        CachedFile cached = cache.Use(file);
-        await cached.FetchAsync(tables.Bucket, null, null, default);
+        TableFile cached = cache.Use(file);
+        await cached.PrepareAsync(default);
         Assert.Equal(BitConverter.ToInt32(content.AsSpan(^8)) + 8, cached.Footer.SizeBytes);
+    }
+
+    [Fact]
+    public async Task The_cache_takes_the_oldest_copies_away_from_a_statement_that_reads_more_than_it_holds()
+    {
+        byte[] content = new byte[16 << 20];
+        await tables.Bucket.PutAsync("huge", content, PutCondition.None, default);
+        using ScratchFolder folder = new(Path.GetTempPath());
+        FileCache cache = new(folder, tables.Bucket, 1 << 20, MemoryBudget.CreateAmple(TimeProvider.System));
+        using FileLease lease = new(cache);
+        for (int n = 1; n <= 16; n++)
+        {
+            TableFile file = lease.Take(new DataFile("s3://tables/huge", 1, content.Length) { SnapshotId = n });
+            cache.MakeRoom(file, content.Length);
+            await file.FetchAsync([new(0, content.Length)], default);
+            Assert.InRange(ScratchFolder.Measure(folder.CachePath), content.Length, 176 << 20);
+        }
+
+        lease.Dispose();
+        Assert.Empty(Directory.GetFiles(folder.CachePath));
     }
 
     [Fact]

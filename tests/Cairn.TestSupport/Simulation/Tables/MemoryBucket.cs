@@ -15,7 +15,10 @@ internal sealed class MemoryBucket(TimeProvider time, int pageSize = 1000) : ITa
     public long CopiedBytes { get; private set; }
 
     /// <summary>Reads of ranges get no answer.</summary>
-    public bool HoldsCopies { get; init; }
+    public bool HoldsCopies { get; set; }
+
+    /// <summary>It runs at the start of each read of a range.</summary>
+    public Action? BeforeCopy { get; set; }
 
     public string[] Keys(string prefix)
     {
@@ -53,6 +56,7 @@ internal sealed class MemoryBucket(TimeProvider time, int pageSize = 1000) : ITa
 
     public async Task<bool> CopyToAsync(string key, long offset, long length, Stream destination, CancellationToken cancellationToken)
     {
+        BeforeCopy?.Invoke();
         await (HoldsCopies ? new TaskCompletionSource().Task.WaitAsync(cancellationToken) : Task.CompletedTask);
         StoredObject? stored = await ReadAsync(key, cancellationToken);
         lock (_gate)
