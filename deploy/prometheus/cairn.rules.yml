@@ -137,6 +137,15 @@ groups:
           summary: "{{ $labels.instance }} is not serving tables."
           description: "The node is down or cannot reach its object store. Check its log."
 
+      - alert: TableStuck
+        expr: miniodb_stuck_tables > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The flush or the maintenance of a table keeps failing on {{ $labels.instance }}."
+          description: "If its log fills up, the table refuses writes. The node's /v1/health has the cause, and its log names the table."
+
       - alert: QueriesSlow
         expr: histogram_quantile(0.99, sum by (le) (rate(miniodb_query_duration_seconds_bucket[5m]))) > 5
         for: 5m

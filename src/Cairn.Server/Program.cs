@@ -5,7 +5,7 @@ using Cairn.Cli.Input;
 using Cairn.Server.Commands;
 using Cairn.Server.Lifecycle;
 using Cairn.Server.Options;
-using Cairn.Sql.Worker;
+using Cairn.Sql.Execution;
 
 if (Platform.FindProblem(RuntimeInformation.ProcessArchitecture) is { } problem)
 {

@@ -3,7 +3,7 @@ namespace Cairn.Tables;
 /// <summary>What background work tells the log and the metrics. Handlers must be quick and must not throw.</summary>
 public sealed class TableEvents
 {
-    public event Action<FoldReport>? Folded;
+    public event Action<FlushReport>? Flushed;
 
     /// <summary>A step failed and will be tried again. The text names the step.</summary>
     public event Action<string, Exception>? Failed;
@@ -16,7 +16,7 @@ public sealed class TableEvents
 
     internal void OnWarned(string text) => Warned?.Invoke(text);
 
-    internal void OnFolded(FoldReport report) => Folded?.Invoke(report);
+    internal void OnFlushed(FlushReport report) => Flushed?.Invoke(report);
 
     internal void OnFailed(string step, Exception failure) => Failed?.Invoke(step, failure);
 

@@ -9,10 +9,16 @@ public sealed record TableOptions
     public string Address { get; init; } = "";
 
     /// <summary>A table's log is folded when it has this many rows, unless the table has a setting of its own.</summary>
-    public int FoldRows { get; init; } = 10_000;
+    public int FlushRows { get; init; } = 10_000;
 
     /// <summary>A table's log is folded when its oldest row is this old, unless the table has a setting of its own.</summary>
-    public TimeSpan FoldInterval { get; init; } = TimeSpan.FromSeconds(60);
+    public TimeSpan FlushInterval { get; init; } = TimeSpan.FromSeconds(60);
+
+    /// <summary>The keys of a table are indexed once this many of its rows, or more than this many of its files, are not.</summary>
+    public long UnindexedRows { get; init; } = 131_072;
+
+    /// <inheritdoc cref="UnindexedRows"/>
+    public int UnindexedFiles { get; init; } = 64;
 
     public bool IsResultCacheEnabled { get; init; } = true;
 

@@ -59,7 +59,7 @@ public sealed class CompactionPlanTests
     private long Compact(int today, bool mergesAll)
     {
         long rewritten = 0;
-        foreach (IReadOnlyList<ScanFile> group in CompactionPlan.Choose([.. _files], today, _parts, mergesAll))
+        foreach (IReadOnlyList<ScanFile> group in CompactionPlan.Choose([.. _files], today, _parts, mergesAll).Select(step => step.Files))
         {
             _files.RemoveAll(group.Contains);
             Add(group.Sum(scan => scan.File.SizeBytes));

@@ -77,7 +77,7 @@ public sealed class ForeignTableTests
             await engine.CommitAsync("t", await PutAsync("deletes") with { IsDeletes = true, EqualityIds = [1] });
         }
 
-        Assert.Null(await core.CommitFilesAsync(planned, change, core.Roots.Edit, default));
+        Assert.Null(await core.CommitFilesAsync(planned, change, core.Roots.Edit, rebase: null, default));
     });
 
     [Fact]

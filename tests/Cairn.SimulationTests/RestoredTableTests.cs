@@ -295,7 +295,7 @@ public sealed class RestoredTableTests
     private static Task<WriteReceipt> WriteAsync(SimTableNode node, string id, ProducerBatch? producer = null) =>
         node.RunAsync(tables => tables.Writes.WriteAsync("t", [RowOf(id)], producer, default));
 
-    private static Task FlushAsync(SimTableNode node) => node.RunAsync(tables => tables.FoldAsync("t", default));
+    private static Task FlushAsync(SimTableNode node) => node.RunAsync(tables => tables.FlushAsync("t", default));
 
     private static async Task ExpectAsync(SimTableNode node, string ids) =>
         Assert.Equal(ids.Split(' ').Order(), (await node.ReadAllAsync()).Select(row => row.Id).Order());

@@ -117,12 +117,12 @@ public sealed class SourceScenarioTests
     public void A_source_reads_again_what_a_restore_of_the_bucket_has_removed(bool flushes, bool removes) => _world.Run(async () =>
     {
         await ConsumeAsync();
-        await Node.RunAsync(tables => tables.FoldAsync("t", default));
+        await Node.RunAsync(tables => tables.FlushAsync("t", default));
         MemoryBucket backup = new(_world.Root.Time);
         await _bucket.MirrorAsync(backup, removes: true);
         Produce(0, 4);
         await _world.DelayAsync(TimeSpan.FromSeconds(5));
-        await (flushes ? Node.RunAsync(tables => tables.FoldAsync("t", default)) : Task.CompletedTask);
+        await (flushes ? Node.RunAsync(tables => tables.FlushAsync("t", default)) : Task.CompletedTask);
         Produce(0, 5);
         await _world.DelayAsync(TimeSpan.FromSeconds(5));
         Assert.Equal(5, (await Node.ReadAllAsync()).Count);
@@ -172,7 +172,7 @@ public sealed class SourceScenarioTests
             Produce(0, 9);
             _topic.Produce(0, $"invalid {++added}");
             await _world.DelayAsync(TimeSpan.FromSeconds(1));
-            await Node.RunAsync(tables => tables.FoldAsync("t", default));
+            await Node.RunAsync(tables => tables.FlushAsync("t", default));
         }
     });
 
@@ -334,7 +334,7 @@ public sealed class SourceScenarioTests
     public void A_query_ignores_a_late_put_under_a_key_that_it_has_listed() => _world.Run(async () =>
     {
         await ConsumeAsync();
-        await Node.RunAsync(tables => tables.FoldAsync("t", default));
+        await Node.RunAsync(tables => tables.FlushAsync("t", default));
         Produce(0, 4);
         Produce(1, 5);
         await _world.DelayAsync(TimeSpan.FromSeconds(2));
@@ -343,7 +343,7 @@ public sealed class SourceScenarioTests
         Lazy<Task> race = new(async () =>
         {
             await _world.DelayAsync(TimeSpan.FromSeconds(1));
-            await Node.RunAsync(tables => tables.FoldAsync("t", default));
+            await Node.RunAsync(tables => tables.FlushAsync("t", default));
             await Task.WhenAll(keys.Select(key => _bucket.PutAsync(key, late, PutCondition.Absent, default)));
         });
         SimTableNode reader = Start("reader", "another key", new FaultyTableStore(_bucket, default, writes: -1)

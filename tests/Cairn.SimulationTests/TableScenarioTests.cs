@@ -52,7 +52,7 @@ public sealed class TableScenarioTests
     {
         SimTableNode node = Start("node");
         await WriteAsync(node, "first");
-        await node.RunAsync(tables => tables.FoldAsync("t", default));
+        await node.RunAsync(tables => tables.FlushAsync("t", default));
         TableRoots roots = NewCore().Roots;
         string lanes = JsonText.EncodeText(Enumerable.Range(0, TableLimits.Lanes).ToDictionary(job => $"p-job{job}", _ => 1));
         await roots.EditAsync((await ReadStateAsync()).Id, table => roots.Edit(table).SetProperty(TableProperties.Folded, lanes), default);
@@ -129,7 +129,7 @@ public sealed class TableScenarioTests
         for (int row = 0; row < 10; row++)
         {
             await WriteAsync(node, $"r{row}");
-            await node.RunAsync(tables => tables.FoldAsync("t", default));
+            await node.RunAsync(tables => tables.FlushAsync("t", default));
             if (row == 1)
             {
                 await node.RunAsync(tables => tables.Backups.BackUpAsync(default));
@@ -183,7 +183,7 @@ public sealed class TableScenarioTests
         async Task<long> CommitAsync(string row)
         {
             await WriteAsync(node, row);
-            await node.RunAsync(tables => tables.FoldAsync("t", default));
+            await node.RunAsync(tables => tables.FlushAsync("t", default));
             return (await ReadStateAsync()).Metadata.History[^1].TimeMs;
         }
     });
@@ -209,7 +209,7 @@ public sealed class TableScenarioTests
     {
         SimTableNode node = Start("node");
         await WriteAsync(node, "folded");
-        await node.RunAsync(tables => tables.FoldAsync("t", default));
+        await node.RunAsync(tables => tables.FlushAsync("t", default));
         await WriteAsync(node, "logged");
         await _bucket.LoseCatalogAsync();
         _world.Root.Time.Skew = node.Process.Time.Skew = TimeSpan.FromDays(40);
@@ -248,13 +248,13 @@ public sealed class TableScenarioTests
         async Task<string> ReadLastAsync() => Encoding.UTF8.GetString((await other.RunAsync(tables =>
             tables.Queries.QueryAsync(new("SELECT * FROM t", TableAccess.Full), default))).Rows[count - 1].Span);
         Assert.EndsWith("\"value\":1}", await ReadLastAsync(), StringComparison.Ordinal);
-        await writer.RunAsync(tables => tables.FoldAsync("t", default));
+        await writer.RunAsync(tables => tables.FlushAsync("t", default));
         Assert.EndsWith("\"value\":1}", await ReadLastAsync(), StringComparison.Ordinal);
         Assert.Equal(["id", "timestamp", "value"], (await ReadStateAsync()).Metadata.Columns.Select(column => column.Name));
 
         // Afterwards the old name is free.
         await WriteOldAsync(count);
-        await writer.RunAsync(tables => tables.FoldAsync("t", default));
+        await writer.RunAsync(tables => tables.FlushAsync("t", default));
         Assert.Equal("old", (await ReadStateAsync()).Metadata.Columns[^1].Name);
     });
 
@@ -329,7 +329,7 @@ public sealed class TableScenarioTests
         SimTableNode node = Start("node");
         for (int row = 0; row < 6; row++)
         {
-            await (row == 3 ? node.RunAsync(tables => tables.FoldAsync("t", default)) : Task.CompletedTask);
+            await (row == 3 ? node.RunAsync(tables => tables.FlushAsync("t", default)) : Task.CompletedTask);
             await WriteAsync(node, $"r{row}");
             await _world.DelayAsync(TimeSpan.FromSeconds(4));
             Assert.Equal((row % 3) + 1, await node.RunAsync(tables => Task.FromResult(tables.Backlog.Rows)));
@@ -363,7 +363,7 @@ public sealed class TableScenarioTests
         while (seen.Count < 2 || seen[^1].Files.Manifests.Count > 1)
         {
             await WriteAsync(node, $"r{seen.Count}");
-            await node.RunAsync(tables => tables.FoldAsync("t", default));
+            await node.RunAsync(tables => tables.FlushAsync("t", default));
             TableState state = await ReadStateAsync();
             seen.Add((state, await reader.ReadFilesAsync(state, default)));
         }

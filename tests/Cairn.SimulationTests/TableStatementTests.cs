@@ -97,7 +97,7 @@ public sealed class TableStatementTests
             new() { NodeId = id, BackupInterval = null, BackupRetentionDays = 1, MaintenanceInterval = TimeSpan.FromHours(1) };
         SimTableNode node = new(_world, _store, options);
         await node.RunAsync(tables => tables.Writes.WriteAsync("t", [new(id, null, "{\"value\":1}"u8.ToArray())], null, default));
-        await node.RunAsync(tables => tables.FoldAsync("t", default));
+        await node.RunAsync(tables => tables.FlushAsync("t", default));
         return node;
     }
 }

@@ -276,7 +276,7 @@ public sealed class TableTransactionTests
     private async Task CreateSourceAsync()
     {
         await _observer.Writes.WriteAsync("t", [new("a", null, "{\"value\":1}"u8.ToArray())], null, default);
-        await _observer.FoldAsync("t", default);
+        await _observer.FlushAsync("t", default);
     }
 
     /// <summary>Creates a namespace with a table x of one row.</summary>

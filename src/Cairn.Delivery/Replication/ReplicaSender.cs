@@ -160,7 +160,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         return false;
     }
 
-    /// <summary>If the current version is a delete marker or is not sent, an older one would end up on top of the target's object.</summary>
+    /// <summary>If the current version is a delete marker or is not sent, an older one would cover the target's object.</summary>
     private async Task<bool> WouldCoverNewerAsync(
         Attempt attempt,
         SourceHistory history,
@@ -173,7 +173,8 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
                 ? Array.Find(attempt.Rules, rule => rule.Wants(version))
                 : null;
 
-        ObjectDescription? top = versions.Where(version => FindRule(version) is not null).MaxBy(ReplicaMark.StampOf, StringComparer.Ordinal);
+        ObjectDescription? top =
+            versions.Where(version => FindRule(version) is not null).MaxBy(ReplicaMark.StampOf, StringComparer.Ordinal);
         if (attempt.SparesOthers || FindRule(current) is not null || top is null || !history.MayLag(attempt.Change, top))
         {
             return false;

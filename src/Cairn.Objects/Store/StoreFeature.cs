@@ -49,4 +49,7 @@ public enum StoreFeature
 
     /// <summary>Kafka sources, and their offsets in the logs of tables.</summary>
     KafkaSources = FullExactTables,
+
+    /// <summary>The fence that a purge sets in a table.</summary>
+    TablePurges = ProtocolRange.WithIntegrity,
 }

@@ -163,13 +163,13 @@ internal static class TableServiceSettings
         YamlKeys = ["server.tls_key_file"], IsProtection = true,
     };
 
-    public static readonly Setting FoldRows = new(
+    public static readonly Setting FlushRows = new(
         "TABLES_FOLD_ROWS", "rows", "A table's log is flushed to Parquet when it has this many rows.", "1 to 10000000")
     {
         Default = "10000", YamlKeys = ["buffer.size", "buffer.buffer_size"],
     };
 
-    public static readonly Setting FoldInterval = new(
+    public static readonly Setting FlushInterval = new(
         "TABLES_FOLD_SECONDS", "seconds", "A table's log is flushed to Parquet when its oldest row is this old.", Duration)
     {
         Default = "60", YamlKeys = ["buffer.flush_interval"],
@@ -267,7 +267,7 @@ internal static class TableServiceSettings
     [
         Enable, File, Rest, Grpc, Metrics, Postgres, PostgresConnections, PostgresSemantics,
         NodeId, Endpoint, AccessKey, SecretKey, StoreTls, Region, Bucket, AdminKeys, WriteKeys, ReadKeys,
-        Authentication, TokenSecret, Tls, Certificate, PrivateKey, FoldRows, FoldInterval, ResultCache, SharedCache, CacheLife, Folder,
+        Authentication, TokenSecret, Tls, Certificate, PrivateKey, FlushRows, FlushInterval, ResultCache, SharedCache, CacheLife, Folder,
         FolderSize, EphemeralLimit, Memory, Timeout, Workers, Backup, BackupInterval, BackupDays,
         Leave, LogFormat, LogLevel,
     ];

@@ -3,7 +3,7 @@ using Cairn.Client.S3;
 using Cairn.Http.Hosting;
 using Cairn.Http.Tables;
 using Cairn.Http.Targets;
-using Cairn.Sql.Workers;
+using Cairn.Sql.Pool;
 using Cairn.Tables;
 using Cairn.TablesApi.Configuration;
 using Microsoft.Extensions.Logging;
@@ -78,8 +78,8 @@ internal sealed class TableServiceValidator(SettingValues values, MinIODBConfigu
     private TableOptions ReadTables() => new()
     {
         NodeId = ReadText(TableServiceSettings.NodeId, id => id.Length is > 0 and <= 128 && id.All(IsOfName)) ?? "",
-        FoldRows = (int)(ReadNumber(TableServiceSettings.FoldRows, Things, 1, 10_000_000) ?? 1),
-        FoldInterval = ReadDuration(TableServiceSettings.FoldInterval) ?? default,
+        FlushRows = (int)(ReadNumber(TableServiceSettings.FlushRows, Things, 1, 10_000_000) ?? 1),
+        FlushInterval = ReadDuration(TableServiceSettings.FlushInterval) ?? default,
         IsResultCacheEnabled = ReadSwitch(TableServiceSettings.ResultCache) == true,
         IsResultCacheShared = ReadSwitch(TableServiceSettings.SharedCache) == true,
         ResultCacheLife = ReadDuration(TableServiceSettings.CacheLife) ?? default,

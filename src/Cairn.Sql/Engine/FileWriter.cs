@@ -1,11 +1,11 @@
 using System.Globalization;
 using System.Text;
+using Cairn.Sql.Execution;
 using Cairn.Sql.Files;
 using Cairn.Sql.Parquet;
+using Cairn.Sql.Pool;
 using Cairn.Sql.Scans;
 using Cairn.Sql.Text;
-using Cairn.Sql.Worker;
-using Cairn.Sql.Workers;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
@@ -49,25 +49,23 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     /// <summary>Receives the rows of a change that has a RETURNING clause.</summary>
     public ReturnedRows? Returned { get; init; }
 
-    public async Task<IReadOnlyList<DataFile>> WriteAsync(
-        WriteJob job, FileLease files, TableScan replaced, FileLease ids, CancellationToken cancellationToken)
+    /// <summary>The plan of a rewrite. If this is null, the writer measures the rows.</summary>
+    public RewritePlan? Plan { get; set; }
+
+    public async Task<IReadOnlyList<DataFile>> WriteAsync(WriteJob job, FileLease files, CancellationToken cancellationToken)
     {
         ChoosePartition(job.Rows.Columns);
-        string written = job.Upload is { } piece
-            ? await WriteUploadAsync(piece, job.Rows.Columns, cancellationToken)
-            : await WriteScanAsync(job.Rows, files, isReadAgain: replaced.Files.Count > 0, cancellationToken);
-        if (replaced.Files.Count > 0)
-        {
-            string key = SqlText.Key(replaced.Columns);
-            await MakeTableAsync(
-                Hits,
-                $"SELECT {ScanSql.File}, {ScanSql.Position} "
-                + $"FROM ({ScanSql.Select(replaced, ids, null, hasPositions: true)}) "
-                + $"SEMI JOIN (SELECT {key} FROM {written}) USING ({key})",
-                cancellationToken);
-            await WriteDeletesAsync(replaced.Files, cancellationToken);
-        }
+        await (job.Upload is { } piece
+            ? WriteUploadAsync(piece, job.Rows.Columns, cancellationToken)
+            : WriteScanAsync(job, files, cancellationToken));
+        return await FinishAsync(cancellationToken);
+    }
 
+    public async Task<IReadOnlyList<DataFile>> DeleteAsync(DeleteJob job, FileLease files, CancellationToken cancellationToken)
+    {
+        ChoosePartition(job.From.Columns);
+        await MakeTableAsync(Hits, PositionSql.SelectChosen(job, files), cancellationToken);
+        await WriteDeletesAsync(job.From.Files, cancellationToken);
         return await FinishAsync(cancellationToken);
     }
 
@@ -113,14 +111,14 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     private void ChoosePartition(IReadOnlyList<Column> columns) =>
         _partition ??= FixedColumns.AreIn(columns) ? null : Unpartitioned;
 
-    /// <returns>A subquery with the ids of the rows.</returns>
-    private async Task<string> WriteScanAsync(TableScan rows, FileLease files, bool isReadAgain, CancellationToken cancellationToken)
+    private async Task WriteScanAsync(WriteJob job, FileLease files, CancellationToken cancellationToken)
     {
+        TableScan rows = job.Rows;
         int? day = rows.Log.Select(item => item.Day).Concat(rows.Files.Select(scan => scan.File.Day)).Distinct().ToArray() is [var only]
             ? only
             : null;
         string? log = rows.Log.Count > 0 ? $"({LogSql.Write(worker.InputPath, rows)})" : null;
-        if (log is not null && (day is null || isReadAgain))
+        if (log is not null && day is null)
         {
             // These rows are read more than once.
             await MakeTableAsync(Rows, $"FROM {log}", cancellationToken);
@@ -128,20 +126,21 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         }
 
         string select = rows.SelectWritten($"({ScanSql.Select(rows, files, log, hasPositions: false)})");
+        Plan ??= job.IsRewrite
+            ? await RewritePlan.MeasureAsync(worker, rows, select, mustSort: target.SortBy.Count > 0, cancellationToken)
+            : RewritePlan.Unlimited;
         if (target.Partition is not null)
         {
             string names = SqlText.List(rows.Columns.Select(column => SqlText.Name(column.Name)));
             await WriteFileAsync($"SELECT {names} FROM {select}", rows.Columns, null, null, cancellationToken);
-            return select;
+            return;
         }
 
         bool isSorted = rows is { Log: [{ IsInTimeOrder: true }], Files: [], HasUniqueIds: false } && target.SortBy.Count == 0;
         await WriteRowsAsync(select, rows.Columns, day, isSorted, cancellationToken);
-        return select;
     }
 
-    /// <returns>A subquery with the ids of the rows.</returns>
-    private async Task<string> WriteUploadAsync(UploadPiece piece, IReadOnlyList<Column> columns, CancellationToken cancellationToken)
+    private async Task WriteUploadAsync(UploadPiece piece, IReadOnlyList<Column> columns, CancellationToken cancellationToken)
     {
         UploadSql sql = new(piece, columns);
         IReadOnlyList<string> survey = await worker.ReadTextAsync(sql.Survey, cancellationToken);
@@ -159,7 +158,6 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         }
 
         await WriteRowsAsync(rows, columns, day, isSorted, cancellationToken);
-        return sql.Ids;
     }
 
     private async Task<ChangeResult> WriteHitsAsync(ChangeJob job, int? day, bool isSorted, CancellationToken cancellationToken)
@@ -236,13 +234,13 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         string[] keys = [.. target.SortBy.Select(name => WriteSortKey(name, columns))];
         if (_partition is not null)
         {
-            string sort = keys.Length == 0 ? "" : $"ORDER BY {SqlText.List(keys)}";
+            string sort = keys.Length == 0 || Plan is { Sorts: false } ? "" : $"ORDER BY {SqlText.List(keys)}";
             await WriteFileAsync($"SELECT {names} FROM {rows} {sort}", columns, null, null, cancellationToken);
             return;
         }
 
         string time = SqlText.Name(FixedColumns.Timestamp.Name);
-        string order = isSorted ? "" : $"ORDER BY {SqlText.List(keys.Append(time))}";
+        string order = isSorted || Plan is { Sorts: false } ? "" : $"ORDER BY {SqlText.List(keys.Append(time))}";
         int[] days = onlyDay is { } known ? [known] : await ReadDaysAsync(rows, cancellationToken);
         foreach (int day in days)
         {
@@ -269,26 +267,32 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         }
     }
 
-    private async Task WriteFileAsync(
-        string select, IReadOnlyList<Column> columns, int? day, string? deletesOf, CancellationToken cancellationToken)
+    private string ChooseOptions(IReadOnlyList<Column> columns)
     {
         string ids = FieldIds.List(columns);
         double scale = Math.Min(1, (double)worker.Limits.StatementBytes / TableLimits.WriterBytes);
-        int groupRows = Math.Clamp((int)(GroupCells * scale) / columns.Count / VectorRows * VectorRows, VectorRows, GroupRows);
+        long fitting = Math.Min((long)(GroupCells * scale) / columns.Count, Plan?.MaxGroupRows ?? GroupRows);
+        long groupRows = Math.Clamp(fitting / VectorRows * VectorRows, VectorRows, GroupRows);
+
         // Some readers find a renamed column by this schema, and not by the field ids of Parquet.
         string schema = JsonText.EncodeText(new
         {
             Type = "struct",
             Fields = columns.Select(column => new { column.Id, column.Name, Required = column.IsRequired, Type = column.TypeAsJson() }),
         });
-        string options = $"COMPRESSION zstd, ROW_GROUP_SIZE {groupRows}, FIELD_IDS {{{ids}}}, "
+        return $"COMPRESSION zstd, ROW_GROUP_SIZE {groupRows}, FIELD_IDS {{{ids}}}, "
             + $"STRING_DICTIONARY_PAGE_SIZE_LIMIT {Math.Min(DictionaryBytes, (int)(AllDictionaryBytes * scale) / columns.Count)}, "
             + $"KV_METADATA {{'iceberg.schema': {SqlText.Text(schema)}}}";
+    }
+
+    private async Task WriteFileAsync(
+        string select, IReadOnlyList<Column> columns, int? day, string? deletesOf, CancellationToken cancellationToken)
+    {
         Column? id = columns.FirstOrDefault(column => column is { Name: "id", Type: "string" or "int" or "long" or "uuid" });
         WorkerRequest request = new(WorkerAction.WriteParquet, select)
         {
             Columns = [.. columns.Select(column => new ResultColumn(column.Name, SqlText.Type(column.Type)))],
-            ParquetOptions = options,
+            ParquetOptions = ChooseOptions(columns),
             FilteredIdType = _hasAscendingIds ? null : id?.Type,
         };
         await worker.CallAsync(request, cancellationToken);

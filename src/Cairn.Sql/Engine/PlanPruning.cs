@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Cairn.Sql.Planning;
-using Cairn.Sql.Workers;
+using Cairn.Sql.Pool;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
@@ -49,7 +49,8 @@ internal sealed class PlanPruning
             $"WITH plans AS MATERIALIZED (SELECT json_serialize_plan({SqlText.Text(sql)}, optimize := true)::VARCHAR AS json) "
             + $"FROM plans WHERE strlen(json) <= {MaxPlanBytes}",
             stop);
-        ILookup<string, ScanUse> uses = (plans is [var json] && Parse(json) is { } plan ? PlanFilters.Read(plan) : []).ToLookup(use => use.Table);
+        ILookup<string, ScanUse> uses =
+            (plans is [var json] && Parse(json) is { } plan ? PlanFilters.Read(plan) : []).ToLookup(use => use.Table);
         TableScan[] scans = [.. job.Scans.Select((scan, index) => Narrow(scan, [.. uses[WorkerViews.StandInOf(index)]]))];
         if (scans.Zip(job.Scans).All(pair => pair.First.Files.SequenceEqual(pair.Second.Files)))
         {
@@ -78,7 +79,8 @@ internal sealed class PlanPruning
 
     private static TableScan Narrow(TableScan scan, ScanUse[] uses)
     {
-        if (uses.Length == 0 || scan.Columns.DistinctBy(column => column.Name, StringComparer.OrdinalIgnoreCase).Count() < scan.Columns.Count)
+        if (uses.Length == 0
+            || scan.Columns.DistinctBy(column => column.Name, StringComparer.OrdinalIgnoreCase).Count() < scan.Columns.Count)
         {
             return scan;
         }

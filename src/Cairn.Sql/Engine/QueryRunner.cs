@@ -1,11 +1,11 @@
 using System.Diagnostics;
+using Cairn.Sql.Execution;
 using Cairn.Sql.Files;
+using Cairn.Sql.ObjectQueries;
+using Cairn.Sql.Pool;
 using Cairn.Sql.Safety;
 using Cairn.Sql.Scans;
-using Cairn.Sql.Sources;
 using Cairn.Sql.Values;
-using Cairn.Sql.Worker;
-using Cairn.Sql.Workers;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 

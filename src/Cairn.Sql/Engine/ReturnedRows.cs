@@ -1,6 +1,6 @@
+using Cairn.Sql.Execution;
+using Cairn.Sql.Pool;
 using Cairn.Sql.Scans;
-using Cairn.Sql.Worker;
-using Cairn.Sql.Workers;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 

@@ -1,11 +1,11 @@
 using Cairn.Primitives.Resources;
+using Cairn.Sql.Execution;
 using Cairn.Sql.Files;
+using Cairn.Sql.ObjectQueries;
 using Cairn.Sql.Parquet;
+using Cairn.Sql.Pool;
 using Cairn.Sql.Safety;
 using Cairn.Sql.Scans;
-using Cairn.Sql.Sources;
-using Cairn.Sql.Worker;
-using Cairn.Sql.Workers;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
@@ -124,23 +124,57 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
 
     public Task<IReadOnlyList<DataFile>> WriteAsync(WriteJob job, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
     {
-        TableScan replaced = job.Rows with { Files = job.Replaced, Log = [], HasUniqueIds = false };
         using FileLease files = new(_cache);
-        await files.PrepareAsync([job.Rows, replaced], cancellationToken);
-        IReadOnlyList<DataFile> written = await _writers.RunAsync(
-            WriteTimeout,
-            async (worker, stop) =>
-            {
-                await worker.OpenAsync(files, stop);
-                return await new FileWriter(worker, _cache, _store, job.Target).WriteAsync(job, files, replaced, files, stop);
-            },
+        await files.PrepareAsync([job.Rows], cancellationToken);
+        Task<IReadOnlyList<DataFile>> RunAsync(RewritePlan? plan) => UseWriterAsync(
+            files,
+            (worker, stop) => new FileWriter(worker, _cache, _store, job.Target) { Plan = plan }.WriteAsync(job, files, stop),
             cancellationToken);
+        IReadOnlyList<DataFile> written;
+        try
+        {
+            written = await RunAsync(plan: null);
+        }
+        catch (TableException failure) when (failure.Condition == SqlCondition.OutOfMemory && job.IsRewrite)
+        {
+            // A few rows may be far larger than the average.
+            written = await RunAsync(RewritePlan.Frugal);
+        }
 
         // Files that were compacted would fill the cache, although only queries of the past read them again.
         files.Dispose();
         _cache.Forget(job.Rows.Files.Select(rows => rows.File));
         return written;
     });
+
+    public Task<IReadOnlyList<DataFile>> DeleteAsync(DeleteJob job, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
+    {
+        using FileLease files = new(_cache);
+        await files.PrepareAsync(job.Keys is { } keys ? [job.From, keys] : [job.From], cancellationToken);
+        return await UseWriterAsync(
+            files, (worker, stop) => new FileWriter(worker, _cache, _store, job.Target).DeleteAsync(job, files, stop), cancellationToken);
+    });
+
+    public Task<Stream> ListKeysAsync(TableScan rows, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
+    {
+        TableScan all = rows with { Files = [.. rows.Files.Select(scan => new ScanFile(scan.File, []))] };
+        using FileLease files = new(_cache);
+        await files.PrepareAsync([all], cancellationToken);
+
+        // A query waits for the keys of the log, so they must not queue behind a compaction.
+        (WorkerPool pool, TimeSpan limit) = all.Files.Count == 0 ? (_readers, _options.QueryTimeout) : (_writers, WriteTimeout);
+        return await pool.RunAsync(limit, (worker, stop) => KeyListing.RunAsync(worker, all, files, stop), cancellationToken);
+    });
+
+    public Task<byte[]> ReadCachedAsync(
+        ListedObject stored, IReadOnlyList<ByteRange> ranges, long blockBytes, CancellationToken cancellationToken) =>
+        OnLocalFilesAsync(async () =>
+        {
+            using FileLease files = new(_cache);
+            return await files.ReadAsync(stored, ranges, blockBytes, cancellationToken);
+        });
+
+    public async Task<Stream> CreateScratchAsync() => new BufferedStream(await OpenTemporaryAsync(), 64 << 10);
 
     public Task<ChangeResult> ChangeAsync(ChangeJob job, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
     {
@@ -206,6 +240,16 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         await _workers.DisposeAsync();
         _folder.Dispose();
     }
+
+    private Task<T> UseWriterAsync<T>(FileLease files, Func<WorkerProcess, CancellationToken, Task<T>> work, CancellationToken token) =>
+        _writers.RunAsync(
+            WriteTimeout,
+            async (worker, stop) =>
+            {
+                await worker.OpenAsync(files, stop);
+                return await work(worker, stop);
+            },
+            token);
 
     private (long FreeBytes, long TotalBytes) ReadSpace(string parent)
     {

@@ -46,9 +46,6 @@ internal sealed class UploadSql
 
     public bool HasIds { get; }
 
-    /// <summary>A subquery with the ids that the file supplies.</summary>
-    public string Ids => $"(SELECT id::{SqlText.Type(IdType)} AS id FROM {_converted})";
-
     /// <summary>Selects four numbers: the oldest and newest times, the count of rows out of order, and that of replaced rows.</summary>
     public string Survey => "SELECT unnest([min(micros), max(micros), count(*) FILTER (micros < previous), "
         + $"{(_piece.Settings.HasUniqueIds ? "count(id) - count(DISTINCT id)" : "0")}])::VARCHAR "

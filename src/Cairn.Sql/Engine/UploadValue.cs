@@ -1,4 +1,4 @@
-using Cairn.Sql.Worker;
+using Cairn.Sql.Execution;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Schemas;

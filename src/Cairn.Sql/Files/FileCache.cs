@@ -39,7 +39,8 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
     public ScratchSpace? Space { get; init; }
 
     /// <summary>Runs fetches, a few at a time.</summary>
-    public Task ForEachAsync<T>(IEnumerable<T> items, Func<T, CancellationToken, Task> fetch, CancellationToken cancellationToken) =>
+    public static Task ForEachAsync<T>(
+        IEnumerable<T> items, Func<T, CancellationToken, Task> fetch, CancellationToken cancellationToken) =>
         items.ToArray() is [_, ..] all
             ? Parallel.ForEachAsync(
                 all,
@@ -158,6 +159,8 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
         }
     }
 
+    public TableFile Use(ListedObject stored) => Use((stored.Key, false), () => new TableFile(stored.Key, stored.SizeBytes, store, folder));
+
     public CachedObject Use(SourceObject source) => Use((source.Identity, true), () => new CachedObject(source, folder.NewCachePath()));
 
     /// <summary>Removes those of these files that no statement is using.</summary>
@@ -228,7 +231,8 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
                 }
             }
 
-            long excess = Math.Max(_files.Values.Sum(file => file.Users > 0 ? file.LocalBytes : SizeOf(file)) - capacityBytes, missingBytes);
+            long excess =
+                Math.Max(_files.Values.Sum(file => file.Users > 0 ? file.LocalBytes : SizeOf(file)) - capacityBytes, missingBytes);
             bool IsOverfull() => excess > 0 || _files.Count > _maxFiles;
             foreach ((var key, CachedFile file) in !IsOverfull() ? [] : _files.Where(pair => pair.Value.Users == 0)
                 .OrderBy(pair => pair.Value.LastUse).TakeWhile(_ => IsOverfull()))

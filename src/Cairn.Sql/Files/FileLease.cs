@@ -1,6 +1,7 @@
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Storage;
+using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Sql.Files;
 
@@ -31,7 +32,7 @@ internal sealed class FileLease(FileCache cache) : IDisposable
         ScanFile[] rows = [.. scans.SelectMany(scan => scan.Files)];
         TableFile[] data = Array.ConvertAll(rows, each => Take(each.File));
         TableFile[] all = [.. data.Concat(rows.SelectMany(each => each.Deletes).Select(Take)).Distinct()];
-        await cache.ForEachAsync(all.Where(file => !file.IsPrepared), (file, stop) => file.PrepareAsync(stop), cancellationToken);
+        await FileCache.ForEachAsync(all.Where(file => !file.IsPrepared), (file, stop) => file.PrepareAsync(stop), cancellationToken);
         Array.ForEach(all, file => _prepared[Path.GetFileName(file.Path)] = file);
         _readAhead = new(() => new ReadAhead(data));
     }
@@ -42,10 +43,40 @@ internal sealed class FileLease(FileCache cache) : IDisposable
         cache.CheckFits(_prepared.Values.Sum(file => file.SizeBytes));
         TableFile[] added = [.. _prepared.Values.Where(file => _pinned.TryAdd(file, ""))];
         cache.Pin(added, isPinned: true);
-        await cache.ForEachAsync(_pinned.Keys, (file, stop) => file.FetchAsync([new(0, file.SizeBytes)], stop), cancellationToken);
+        await FileCache.ForEachAsync(_pinned.Keys, (file, stop) => file.FetchAsync([new(0, file.SizeBytes)], stop), cancellationToken);
         foreach (TableFile file in _prepared.Values)
         {
             _pinned[file] = (await file.FetchAsync([new(0, file.SizeBytes)], cancellationToken)).Path;
+        }
+    }
+
+    /// <inheritdoc cref="ISqlEngine.ReadCachedAsync"/>
+    public async Task<byte[]> ReadAsync(
+        ListedObject stored, IReadOnlyList<ByteRange> ranges, long blockBytes, CancellationToken cancellationToken)
+    {
+        TableFile file = _files.GetValueOrDefault((stored.Key, 0)) ?? (_files[(stored.Key, 0)] = cache.Use(stored));
+        ByteRange[] wanted = [.. ranges];
+        if (file.Find(ranges) is null)
+        {
+            wanted = [.. ranges.Select(ToBlocks).Distinct()];
+            cache.CheckSpace();
+            cache.MakeRoom(file, Math.Min(wanted.Sum(range => range.Length), stored.SizeBytes - file.LocalBytes));
+        }
+
+        using SafeFileHandle local = await file.OpenAsync(wanted, cancellationToken);
+        byte[] content = new byte[ranges.Sum(range => range.Length)];
+        int filled = 0;
+        foreach (ByteRange range in ranges)
+        {
+            filled += RandomAccess.Read(local, content.AsSpan(filled, (int)range.Length), range.Offset);
+        }
+
+        return filled == content.Length ? content : throw new IOException("A cached file is too short.");
+
+        ByteRange ToBlocks(ByteRange range)
+        {
+            long start = range.Offset / blockBytes * blockBytes;
+            return new(start, Math.Min(stored.SizeBytes, (range.End + blockBytes - 1) / blockBytes * blockBytes) - start);
         }
     }
 
@@ -62,7 +93,7 @@ internal sealed class FileLease(FileCache cache) : IDisposable
         LocalCopy? copy = file.Find([range]);
         if (copy is null)
         {
-            await cache.ForEachAsync(
+            await FileCache.ForEachAsync(
                 _readAhead.Value.Plan(file, range),
                 async (ranges, stop) =>
                 {

@@ -68,7 +68,8 @@ internal sealed class ReadAhead
     {
         foreach (ParquetColumn column in footer.Columns)
         {
-            if (column.Chunks.FirstOrDefault(chunk => chunk.Pages is { } pages && pages.Offset <= offset && offset < pages.End) is { } found)
+            if (column.Chunks.FirstOrDefault(chunk => chunk.Pages is { } pages && pages.Offset <= offset && offset < pages.End)
+                is { } found)
             {
                 return (column, found);
             }

@@ -49,7 +49,8 @@ internal static class PlanFilters
         string NameOf(Demand demand) => (string)names[demand.Column]!;
         return new ScanUse(
             (string?)scan["function_data"]?["table"] ?? "",
-            [.. all.Where(one => one.Operator != Descending).Select(one => new ColumnCondition(NameOf(one), one.Operator, one.Kind, one.Value))],
+            [.. all.Where(one => one.Operator != Descending)
+                .Select(one => new ColumnCondition(NameOf(one), one.Operator, one.Kind, one.Value))],
             all.Where(one => one.Operator == Descending).Select(NameOf).FirstOrDefault());
     }
 
@@ -113,12 +114,14 @@ internal static class PlanFilters
             _ => [Stored("<=", last)],
         };
 
-        Demand Stored(string how, long number) => new(column, how, ColumnCondition.StoredKind, number.ToString(CultureInfo.InvariantCulture));
+        Demand Stored(string how, long number) =>
+            new(column, how, ColumnCondition.StoredKind, number.ToString(CultureInfo.InvariantCulture));
     }
 
     private static bool IsTime(string? type) => type is "TIMESTAMP" or "TIMESTAMP WITH TIME ZONE";
 
-    private static int? FindReference(JsonNode? expression) => (string?)expression?["type"] == "BOUND_REF" ? (int?)expression["index"] : null;
+    private static int? FindReference(JsonNode? expression) =>
+        (string?)expression?["type"] == "BOUND_REF" ? (int?)expression["index"] : null;
 
     private static JsonNode[] ListOf(JsonNode? list) => [.. (list as JsonArray ?? []).OfType<JsonNode>()];
 

@@ -29,7 +29,7 @@ internal sealed class IdPruning(FileCache cache, FileLease files)
                let chunks = rows.Span is null ? file.Footer.Find(column)?.Chunks : null
                select (file, (chunks ?? []).Select(chunk => chunk.BloomFilter).OfType<ByteRange>().ToArray()),
         ];
-        await cache.ForEachAsync(
+        await FileCache.ForEachAsync(
             stored.Where(each => each.Filters.Length > 0 && each.File.Find(each.Filters) is null),
             (each, stop) =>
             {

@@ -56,7 +56,7 @@ internal static class LogSql
         return Select(path, scan, scan.HasUniqueIds ? [Object, Written, Line] : [Object]);
     }
 
-    // A larger buffer would lie on the heap of large objects, where each fold would leave one until a full collection.
+    // A larger buffer would lie on the heap of large objects, where each flush would leave one until a full collection.
     private static FileStream Create(string path) => new(path, FileMode.Create, FileAccess.Write, FileShare.Read, 64 << 10);
 
     private static string Select(string path, TableScan scan, string[] numbers)

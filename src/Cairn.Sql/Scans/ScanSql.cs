@@ -19,6 +19,8 @@ internal static class ScanSql
     /// <summary>Each file with a span is a branch of the view, which takes time to plan. Further files are read in full.</summary>
     public const int MaxSpans = 16;
 
+    private const string Filler = "\"cairn.filler\"";
+
     /// <param name="paths">Local files.</param>
     /// <param name="mayHideNaN">Their bounds may leave out NaN, so DuckDB must not rely on their upper bounds.</param>
     public static string Read(IEnumerable<string> paths, bool mayHideNaN = true) =>
@@ -33,20 +35,17 @@ internal static class ScanSql
     {
         IReadOnlyList<Column> columns = scan.Columns;
         string names = SqlText.List(columns.Select(column => SqlText.Name(column.Name)));
-        string shown = hasPositions ? $"{names}, {File}, {Position}" : names;
-        // A file with a span is a group of its own. The files before it and behind it stay apart, which keeps the rows in order.
-        int run = 0;
-        List<string> parts = [.. scan.Files.Index()
-            .GroupBy(rows => $"{files.Take(rows.Item.File).Footer.Signature} {rows.Item.Deletes.Count > 0} "
-                + $"{(rows.Item.Span is null ? run : -++run)} {FindConstants(rows.Item, columns, files)} {rows.Item.EqualityFields.Count} "
-                + SqlText.List(rows.Item.OnlyColumns ?? []))
-            .Select(group => $"SELECT {shown} FROM {PaddedGroup([.. group], columns, files, hasPositions)}")];
+        bool hidesKeys = log is not null && scan.HasUniqueIds;
+        ILookup<bool, (int Index, ScanFile Item)> isLocated =
+            scan.Files.Index().ToLookup(rows => hidesKeys && rows.Item.KeyRows is not null);
+        List<string> parts = SelectGroups(columns, isLocated[false], files, hasPositions, hides: false);
         string key = scan.HasUniqueIds ? SqlText.Key(scan.Columns) : "";
-        if (log is not null && scan.HasUniqueIds && parts.Count > 0)
+        if (hidesKeys && parts.Count > 0)
         {
             parts = [$"SELECT * FROM ({string.Join(" UNION ALL ", parts)}) ANTI JOIN (SELECT {key} FROM {log}) USING ({key})"];
         }
 
+        parts.AddRange(SelectGroups(columns, isLocated[true], files, hasPositions, hides: true));
         if (log is not null)
         {
             parts.Add($"SELECT {names} FROM {log}" + (scan.HasUniqueIds
@@ -54,8 +53,20 @@ internal static class ScanSql
                 : ""));
         }
 
-        return parts.Count > 0 ? string.Join(" UNION ALL ", parts) : SelectNone(columns, hasPositions);
+        // For count(*), DuckDB reads the first column of a union, so that one is a constant.
+        return parts switch
+        {
+            [] => SelectNone(columns, hasPositions),
+            [var only] => only,
+            _ => $"SELECT {names}{(hasPositions ? $", {PositionSql.Columns}" : "")} "
+                + $"FROM ({string.Join(" UNION ALL ", parts.Select(part => $"SELECT true AS {Filler}, * FROM ({part})"))})",
+        };
     }
+
+    /// <summary>Selects the live rows of some of a scan's files, which keep their numbers.</summary>
+    public static string SelectWithPositions(
+        IReadOnlyList<Column> columns, IEnumerable<(int Index, ScanFile Item)> numbered, FileLease files) =>
+        string.Join(" UNION ALL ", SelectGroups(columns, numbered, files, hasPositions: true, hides: false));
 
     public static string SelectNone(IReadOnlyList<Column> columns, bool hasPositions) =>
         $"SELECT {Nulls(columns)}{(hasPositions ? $", 0 AS {File}, 0::BIGINT AS {Position}" : "")} WHERE false";
@@ -91,6 +102,25 @@ internal static class ScanSql
         });
     }
 
+    /// <summary>Selects each group of files. It can hide their KeyRows.</summary>
+    private static List<string> SelectGroups(
+        IReadOnlyList<Column> columns, IEnumerable<(int Index, ScanFile Item)> numbered, FileLease files, bool hasPositions, bool hides)
+    {
+        string names = SqlText.List(columns.Select(column => SqlText.Name(column.Name)));
+        string shown = hasPositions ? $"{names}, {File}, {Position}" : names;
+
+        // A file with a span is a group of its own. The files before it and behind it stay apart, which keeps the rows in order.
+        int run = 0;
+        return
+        [
+            .. numbered.Select(rows => hides ? rows : (rows.Index, Item: rows.Item with { KeyRows = null }))
+                .GroupBy(rows => $"{files.Take(rows.Item.File).Footer.Signature} {rows.Item is not { Deletes: [], KeyRows: null or [] }} "
+                    + $"{(rows.Item.Span is null ? run : -++run)} {FindConstants(rows.Item, columns, files)} "
+                    + $"{rows.Item.EqualityFields.Count} {SqlText.List(rows.Item.OnlyColumns ?? [])}")
+                .Select(group => $"SELECT {shown} FROM {PaddedGroup([.. group], columns, files, hasPositions)}"),
+        ];
+    }
+
     /// <summary>Adds NULL for the columns that are not read from these files.</summary>
     private static string PaddedGroup((int Index, ScanFile Item)[] group, IReadOnlyList<Column> columns, FileLease files, bool hasPositions)
     {
@@ -102,21 +132,15 @@ internal static class ScanSql
     private static string Group((int Index, ScanFile Item)[] group, IReadOnlyList<Column> columns, FileLease files, bool hasPositions)
     {
         DataFile[] data = [.. group.Select(rows => rows.Item.File)];
-        DataFile[] deletes =
-            [.. group.SelectMany(rows => rows.Item.Deletes).Where(file => !file.IsEqualityDeletes).DistinctBy(file => file.Path)];
-        string positions = hasPositions || deletes.Length > 0
+        string[] removed = [.. new[] { PositionSql.SelectDeleted(group, files), PositionSql.SelectKeyRows(group) }.OfType<string>()];
+        string positions = hasPositions || removed.Length > 0
             ? $", {ByFile(group.Select(rows => (long)rows.Index))} AS {File}, source.file_row_number AS {Position}"
             : "";
         EqualitySql equalities = new([.. group.Select(rows => rows.Item)], files);
         string where = group[0].Item.Span is var (first, last) ? $" WHERE source.file_row_number BETWEEN {first} AND {last}" : "";
         string select = $"(SELECT {Casts(columns, data, files)}{positions}{equalities.SelectKeys()} "
             + $"FROM {Source(data, files)}{where}) AS data{equalities.Join()}";
-        string numbers = SqlText.List(group.Select(rows => $"({SqlText.Text(rows.Item.File.Path)}, {rows.Index})"));
-        return deletes.Length == 0 ? select : $"""
-            {select} ANTI JOIN (
-                SELECT number AS {File}, pos AS {Position} FROM {Read(deletes.Select(file => files.PathOf(files.Take(file))))}
-                JOIN (VALUES {numbers}) f(file_path, number) USING (file_path)) USING ({File}, {Position})
-            """;
+        return removed.Length == 0 ? select : $"{select} ANTI JOIN ({string.Join(" UNION ALL ", removed)}) USING ({PositionSql.Columns})";
     }
 
     /// <summary>Only files that agree in these values can be read together.</summary>

@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json;
+using Cairn.Sql.Execution;
 using Cairn.Sql.Files;
+using Cairn.Sql.Pool;
 using Cairn.Sql.Safety;
-using Cairn.Sql.Worker;
-using Cairn.Sql.Workers;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Parsing;

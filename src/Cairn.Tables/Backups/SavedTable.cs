@@ -61,7 +61,7 @@ internal sealed record SavedTable(string Id, byte[] Content)
     public static bool StaysCurrent(string property) => property
         is TableProperties.Name or TableProperties.Created or TableProperties.FormerReaders
         or TableProperties.Dropped or TableProperties.Purged or StagedProperties.Staged or StagedProperties.Successor
-        or TableMetadata.MoreLocationsProperty or TableProperties.Supplied
+        or TableMetadata.MoreLocationsProperty or TableProperties.Supplied or TableProperties.PurgeFence or TableProperties.Purging
         or TableProperties.Folded or TableProperties.Producers or TableProperties.Offsets or TableProperties.Fence
         or TableProperties.Horizon;
 

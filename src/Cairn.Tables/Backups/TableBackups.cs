@@ -1,7 +1,7 @@
 using Cairn.Primitives.Clocks;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
-using Cairn.Tables.Folding;
+using Cairn.Tables.Flushing;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Backups;
@@ -14,12 +14,12 @@ public sealed class TableBackups
     private const int MaxStateBytes = 16 << 20;
 
     private readonly TableCore _core;
-    private readonly Folder _folder;
+    private readonly Flusher _flusher;
 
     // When this node last found that nothing had changed since the newest backup.
     private DateTimeOffset _unchangedAt;
 
-    internal TableBackups(TableCore core, Folder folder) => (_core, _folder) = (core, folder);
+    internal TableBackups(TableCore core, Flusher flusher) => (_core, _flusher) = (core, flusher);
 
     /// <summary>Folds every table and tags its snapshot, so that the backup has all rows that were acknowledged before it.</summary>
     public async Task<BackupDescription> BackUpAsync(CancellationToken cancellationToken)
@@ -30,7 +30,7 @@ public sealed class TableBackups
         {
             try
             {
-                TableState state = await FoldAsync(table, cancellationToken);
+                TableState state = await FlushAsync(table, cancellationToken);
                 entries.Add(await TagAsync(state, BackupName.TagOf(name), cancellationToken));
             }
             catch (TableException failure) when (failure.Error == TableError.NotFound)
@@ -201,11 +201,11 @@ public sealed class TableBackups
     }
 
     /// <summary>A log that cannot be folded must not keep the other tables out of the backup. Its rows stay in the log.</summary>
-    private async Task<TableState> FoldAsync(TableState table, CancellationToken cancellationToken)
+    private async Task<TableState> FlushAsync(TableState table, CancellationToken cancellationToken)
     {
         try
         {
-            return await _folder.FoldAllAsync(table.Name, cancellationToken);
+            return await _flusher.FlushAllAsync(table.Name, cancellationToken);
         }
         catch (TableException failure) when (failure.Error is TableError.Invalid or TableError.Stopped or TableError.Damaged)
         {

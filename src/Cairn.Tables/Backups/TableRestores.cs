@@ -1,7 +1,7 @@
 using System.IO.Enumeration;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
-using Cairn.Tables.Folding;
+using Cairn.Tables.Flushing;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Storage;
 
@@ -17,10 +17,10 @@ namespace Cairn.Tables.Backups;
 public sealed class TableRestores
 {
     private readonly TableCore _core;
-    private readonly Folder _folder;
+    private readonly Flusher _flusher;
     private readonly TableBackups _backups;
 
-    internal TableRestores(TableCore core, Folder folder, TableBackups backups) => (_core, _folder, _backups) = (core, folder, backups);
+    internal TableRestores(TableCore core, Flusher flusher, TableBackups backups) => (_core, _flusher, _backups) = (core, flusher, backups);
 
     public async Task<RestoreReport> RestoreAsync(RestoreRequest request, CancellationToken cancellationToken)
     {
@@ -237,7 +237,7 @@ public sealed class TableRestores
         if (table.Past is { } past)
         {
             // The flush puts the latest rows into a snapshot, so that the rollback can be undone.
-            await _folder.FoldAllAsync(table.Name, cancellationToken);
+            await _flusher.FlushAllAsync(table.Name, cancellationToken);
             await _core.Roots.CommitAsync(table.State.Id, async state => await past.EditAsync(state, cancellationToken), cancellationToken);
         }
     }

@@ -37,6 +37,12 @@ internal static class TableProperties
     /// <summary>The definitions of the views that depended on this table or view when it was renamed.</summary>
     public const string FormerReaders = "cairn.former-readers";
 
+    /// <summary>It changes when a purge begins. A change that was planned under another value cannot commit.</summary>
+    public const string PurgeFence = "cairn.purge.fence";
+
+    /// <summary>A purge of the deleted rows has begun and has not finished.</summary>
+    public const string Purging = "cairn.purge.unfinished";
+
     public const string Dropped = "cairn.dropped-ms";
 
     /// <summary>The files of the dropped table are being deleted, so it cannot be restored.</summary>

@@ -54,6 +54,11 @@ internal sealed class TableState
 
     public bool IsPurged => Metadata.Properties.ContainsKey(TableProperties.Purged);
 
+    /// <inheritdoc cref="TableProperties.PurgeFence"/>
+    public string? PurgeFence => Metadata.Properties.GetValueOrDefault(TableProperties.PurgeFence);
+
+    public bool IsPurging => Metadata.Properties.ContainsKey(TableProperties.Purging);
+
     /// <summary>A session has created the table, which is temporary or not committed yet.</summary>
     public bool IsStaged => Metadata.Properties.ContainsKey(StagedProperties.Staged);
 
@@ -82,8 +87,8 @@ internal sealed class TableState
 
     public bool IsCalled(TableName name) => Outline.IsCalled(name);
 
-    /// <summary>Whether a restore of the bucket has undone the commit of a state that was read before this one.</summary>
-    public bool HasUndone(TableState earlier) => Root.Includes(earlier.Root) == false;
+    /// <summary>Whether a purge or a restore of the bucket may have removed files that were written for an earlier state.</summary>
+    public bool HasUndone(TableState earlier) => Root.Includes(earlier.Root) == false || PurgeFence != earlier.PurgeFence;
 
     public TableState RequireManaged()
     {

@@ -12,7 +12,7 @@ namespace Cairn.Tables.Core;
 /// <remarks>
 /// Invariant: the log is listed first and the root is read after. A row that was acknowledged before the listing is in it, or was
 /// folded and removed before it; then the later root has it. The root also says which listed objects are in the files already.
-/// In the other order a fold between the two reads would hide its rows.
+/// In the other order a flush between the two reads would hide its rows.
 /// </remarks>
 internal sealed class LogReader(ITableStore store, TableNames names, TableRoots roots, MemoryBudget memory)
 {

@@ -6,6 +6,7 @@ using Cairn.Tables.Core.Turns;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Inventory;
+using Cairn.Tables.Keys;
 using Cairn.Tables.Log;
 using Cairn.Tables.Nodes;
 using Cairn.Tables.Schemas;
@@ -36,6 +37,8 @@ internal sealed class TableCore
         Staged = new StagedTables(parts, Roots);
         SessionMemory = new MemoryShare(parts.Memory.ScaleCache(SessionBytes), maxWaiting: 0, parts.Time);
         Events = new TableEvents();
+        Keys = new KeyLocator(parts, parts.Engine, Events.OnWarned);
+        Stuck = new StuckTables(parts.Time, parts.Options.MaintenanceInterval);
     }
 
     /// <summary>
@@ -57,7 +60,16 @@ internal sealed class TableCore
         Staged = shared.Staged;
         SessionMemory = shared.SessionMemory;
         Events = shared.Events;
+        Keys = shared.Keys;
+        Stuck = shared.Stuck;
     }
+
+    /// <summary>Adapts a change to a later snapshot than it was planned on, or returns null to give it up.</summary>
+    public delegate Task<FileChange?> Rebase(
+        FileChange change, SnapshotFiles planned, SnapshotFiles now, TableState newest, CancellationToken cancellationToken);
+
+    /// <summary>It follows each success of CommitFilesAsync. Handlers must be quick and must not throw.</summary>
+    public event Action<FileCommit>? Committed;
 
     /// <summary>Null unless this is the view of a session.</summary>
     public TableDrafts? Drafts { get; }
@@ -96,7 +108,11 @@ internal sealed class TableCore
 
     public TableEvents Events { get; }
 
-    /// <summary>Repeats work that has failed because a fold or an expiry removed a file of its plan.</summary>
+    public KeyLocator Keys { get; }
+
+    public StuckTables Stuck { get; }
+
+    /// <summary>Repeats work that has failed because a flush or an expiry removed a file of its plan.</summary>
     public static async Task<T> PlanAsync<T>(Func<Task<T>> work)
     {
         for ((int attempt, string? gone) = (1, null); ; attempt++)
@@ -249,28 +265,43 @@ internal sealed class TableCore
     /// <param name="planned">The state from which the change was computed.</param>
     /// <param name="change">The change.</param>
     /// <param name="begin">Checks the newest state and begins the edit, or returns null to give up.</param>
+    /// <param name="rebase">If it is given, it decides instead whether the change still applies. It may be called repeatedly.</param>
     /// <param name="cancellationToken">The change may or may not take effect.</param>
     public async Task<TableState?> CommitFilesAsync(
-        TableState planned, FileChange change, Func<TableState, MetadataEdit?> begin, CancellationToken cancellationToken)
+        TableState planned, FileChange change, Func<TableState, MetadataEdit?> begin, Rebase? rebase, CancellationToken cancellationToken)
     {
-        SnapshotFiles before = await ReadFilesAsync(planned, cancellationToken);
+        SnapshotFiles before = await ReadFilesAsync(planned, cancellationToken), now = before;
+        HashSet<string> written = [.. change.Added.Select(file => file.Key)];
+        FileChange? applied = null;
         TableState? committed = await Roots.CommitAsync(planned.Id, ChangeAsync, cancellationToken);
-        if (committed is null)
+        await Roots.TidyAsync(written.Except(committed is null ? [] : applied!.Added.Select(file => file.Key)), cancellationToken);
+        if (committed is not null)
         {
-            await Roots.TidyAsync(change.Added.Select(file => file.Key), cancellationToken);
+            DataFile[] data = [.. now.Scans.Select(scan => scan.File), .. applied!.Added.Where(file => !file.IsDeletes)];
+            Committed?.Invoke(new FileCommit(committed, applied, data.Sum(file => file.Rows), data.Length));
         }
 
         return committed;
 
         async Task<MetadataEdit?> ChangeAsync(TableState state)
         {
-            SnapshotFiles now = await ReadFilesAsync(state, cancellationToken);
-            MetadataEdit? edit = state.Dropped is null && !state.HasUndone(planned) && change.CanApply(before, now) ? begin(state) : null;
-            if (edit is not null)
+            now = await ReadFilesAsync(state, cancellationToken);
+            if (state.Dropped is not null || state.HasUndone(planned) || begin(state) is not { } edit)
             {
-                await new SnapshotWriter(Parts).AddAsync(edit, state.Metadata, now, change, cancellationToken);
+                return null;
             }
 
+            applied = state.Metadata.Current?.Id == planned.Metadata.Current?.Id ? change
+                : rebase is not null ? await rebase(change, before, now, state, cancellationToken)
+                : change.CanApply(before, now) ? change
+                : null;
+            if (applied is null)
+            {
+                return null;
+            }
+
+            written.UnionWith(applied.Added.Select(file => file.Key));
+            await new SnapshotWriter(Parts).AddAsync(edit, state.Metadata, now, applied, cancellationToken);
             return edit;
         }
     }

@@ -1,7 +1,7 @@
 using System.IO.Enumeration;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
-using Cairn.Tables.Folding;
+using Cairn.Tables.Flushing;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
 using Cairn.Tables.Maintenance;
@@ -16,9 +16,9 @@ namespace Cairn.Tables.Definitions;
 public sealed class TableDefinitions
 {
     private readonly TableCore _core;
-    private readonly Folder _folder;
+    private readonly Flusher _flusher;
 
-    internal TableDefinitions(TableCore core, Folder folder) => (_core, _folder) = (core, folder);
+    internal TableDefinitions(TableCore core, Flusher flusher) => (_core, _flusher) = (core, flusher);
 
     /// <returns>False: the table was there, and nothing was changed.</returns>
     public async Task<bool> CreateAsync(
@@ -86,7 +86,7 @@ public sealed class TableDefinitions
     public async Task<int> DropAsync(string name, bool cascade, CancellationToken cancellationToken)
     {
         TableState dropped = await _core.Names.DropAsync(TableName.Parse(name), cascade, cancellationToken);
-        return cascade ? await Purge.RunAsync(_core.Store, dropped, cancellationToken) : 0;
+        return cascade ? await TableRemoval.RunAsync(_core.Store, dropped, cancellationToken) : 0;
     }
 
     /// <summary>Changes columns, all or nothing. No file is rewritten.</summary>
@@ -157,7 +157,7 @@ public sealed class TableDefinitions
         CancellationToken cancellationToken)
     {
         // Rows in the log may bring columns that the changes name, and would bring back one that is dropped.
-        TableState table = (await _folder.FoldAllAsync(name, cancellationToken)).RequireManaged();
+        TableState table = (await _flusher.FlushAllAsync(name, cancellationToken)).RequireManaged();
         IReadOnlyList<SchemaChange> changes = read(table);
         List<Column> planned = ColumnChanges.Apply(table.Metadata, changes);
         DefaultValues defaults = new(_core, request);

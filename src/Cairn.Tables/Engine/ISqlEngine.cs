@@ -1,5 +1,6 @@
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Parsing;
+using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Engine;
 
@@ -19,7 +20,7 @@ public interface ISqlEngine
 
     Task<QueryOutput> QueryAsync(QueryJob job, CancellationToken cancellationToken);
 
-    /// <summary>Returns a job without the files that its plan rules out at this moment. It suits an estimate, and must not be run.</summary>
+    /// <summary>Returns a job without the files that its plan rules out now. It suits an estimate, and must not be run.</summary>
     Task<QueryJob> PruneAsync(QueryJob job, CancellationToken cancellationToken) => Task.FromResult(job);
 
     /// <summary>Finds the types of a query's columns and parameters without reading rows. The job may lack parameter values.</summary>
@@ -27,6 +28,23 @@ public interface ISqlEngine
 
     /// <summary>Writes rows as Parquet files, one for each day, and uploads them.</summary>
     Task<IReadOnlyList<DataFile>> WriteAsync(WriteJob job, CancellationToken cancellationToken);
+
+    /// <summary>Writes and uploads delete files.</summary>
+    Task<IReadOnlyList<DataFile>> DeleteAsync(DeleteJob job, CancellationToken cancellationToken);
+
+    /// <summary>Returns a KeyEntry for every row of a scan's files, or else of its log, sorted by the hash. It ignores deletes.</summary>
+    Task<Stream> ListKeysAsync(TableScan rows, CancellationToken cancellationToken);
+
+    /// <summary>Reads ranges of an object that never changes, and returns them one after another.</summary>
+    /// <param name="stored">The object.</param>
+    /// <param name="ranges">They lie within it.</param>
+    /// <param name="blockBytes">What the engine's cache lacks is fetched in aligned blocks of this size.</param>
+    /// <param name="cancellationToken">Stops fetching.</param>
+    Task<byte[]> ReadCachedAsync(
+        ListedObject stored, IReadOnlyList<ByteRange> ranges, long blockBytes, CancellationToken cancellationToken);
+
+    /// <summary>Returns an empty stream that can seek, and that need not fit in memory.</summary>
+    Task<Stream> CreateScratchAsync();
 
     /// <summary>Writes and uploads the data files and delete files of a change.</summary>
     Task<ChangeResult> ChangeAsync(ChangeJob job, CancellationToken cancellationToken);

@@ -9,6 +9,12 @@ internal sealed record FileChange(string Operation, IReadOnlyList<DataFile> Adde
     /// <summary>The added rows come from the log.</summary>
     public bool IsFlush { get; init; }
 
+    /// <summary>Delete files that an added one replaces.</summary>
+    public IReadOnlyList<DataFile> RemovedDeletes { get; init; } = [];
+
+    /// <summary>The snapshot keeps no entry of a removed file and no unused delete file, because both hold values.</summary>
+    public bool DropsRemnants { get; init; }
+
     /// <summary>Adds rows, deletes rows, or both, as the files say.</summary>
     public static FileChange Of(IReadOnlyList<DataFile> added) => new(
         !added.Any(file => file.IsDeletes) ? "append" : added.All(file => file.IsDeletes) ? "delete" : "overwrite", added, []);

@@ -26,11 +26,13 @@ internal sealed class SnapshotWriter(TableEnvironment parts)
         foreach ((Manifest manifest, IReadOnlyList<ManifestEntry> all) in before.Manifests)
         {
             ManifestEntry[] live = [.. all.Where(entry => entry.Status != EntryStatus.Deleted)];
-            if ((merges && all.Count < SmallManifestFiles) || live.Any(entry => removed.Contains(entry.File.Path)))
+            if ((merges && all.Count < SmallManifestFiles) || live.Any(entry => removed.Contains(entry.File.Path))
+                || (change.DropsRemnants && live.Length < all.Count))
             {
-                entries.AddRange(live.Select(entry => removed.Contains(entry.File.Path)
-                    ? entry with { Status = EntryStatus.Deleted, SnapshotId = id }
-                    : entry with { Status = EntryStatus.Existing }));
+                entries.AddRange(live.Where(entry => !change.DropsRemnants || !removed.Contains(entry.File.Path))
+                    .Select(entry => removed.Contains(entry.File.Path)
+                        ? entry with { Status = EntryStatus.Deleted, SnapshotId = id }
+                        : entry with { Status = EntryStatus.Existing }));
             }
             else if (live.Length > 0)
             {
@@ -85,7 +87,12 @@ internal sealed class SnapshotWriter(TableEnvironment parts)
     {
         HashSet<string> rows = [.. change.Removed.Select(scan => scan.File.Path)];
         IEnumerable<DataFile> needed = before.Scans.Where(scan => !rows.Contains(scan.File.Path)).SelectMany(scan => scan.Deletes);
-        return [.. rows, .. change.Removed.SelectMany(scan => scan.Deletes).Select(file => file.Path).Except(needed.Select(f => f.Path))];
+        IEnumerable<DataFile> doubtful = change.DropsRemnants
+            ? before.Live.Select(entry => entry.File).Where(file => file.IsDeletes)
+            : change.Removed.SelectMany(scan => scan.Deletes);
+        return [.. rows, .. doubtful.Select(PathOf).Except(needed.Select(PathOf)), .. change.RemovedDeletes.Select(PathOf)];
+
+        static string PathOf(DataFile file) => file.Path;
     }
 
     /// <summary>Some engines refuse to append to a snapshot without the totals.</summary>

@@ -2,14 +2,14 @@ using System.Text.Json.Nodes;
 using Cairn.Tables.Backups;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
-using Cairn.Tables.Folding;
+using Cairn.Tables.Flushing;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.IcebergRest;
 
 /// <summary>The catalog's operations on tables. A commit is refused unless Cairn can read its result.</summary>
-internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamespaces namespaces)
+internal sealed class CatalogTables(TableCore core, Flusher flusher, CatalogNamespaces namespaces)
 {
     private readonly CommitValidation _validation = new(core);
 
@@ -112,7 +112,7 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
 
         // The log names columns and not their ids, so its rows have to be in files before a name changes.
         TableState table = body.Items("updates").Any(update => update.Text("action") == "set-current-schema")
-            ? await folder.FoldAllAsync(name, cancellationToken)
+            ? await flusher.FlushAllAsync(name, cancellationToken)
             : await core.Names.ReadAsync(name, cancellationToken);
         return Describe(await core.Roots.CommitAsync(table.Id, ChangeAsync, cancellationToken) ?? table);
 

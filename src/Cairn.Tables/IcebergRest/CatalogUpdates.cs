@@ -127,7 +127,7 @@ internal static class CatalogUpdates
         edit.GetList(list).RemoveAll(entry => removed.Contains((int)entry![idName]!));
     }
 
-    /// <summary>A time that is no date could not be shown, and no fold could follow a sequence number at the end of its range.</summary>
+    /// <summary>A time that is no date could not be shown, and no flush could follow a sequence number at the end of its range.</summary>
     public static JsonObject CheckSnapshot(JsonObject snapshot) =>
         (long)snapshot.Field("timestamp-ms") is >= 0 and var timeMs && timeMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
         && ((long?)snapshot["sequence-number"] ?? 0) < long.MaxValue / 2

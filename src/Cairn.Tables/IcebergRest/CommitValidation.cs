@@ -4,6 +4,7 @@ using Cairn.Tables.Core;
 using Cairn.Tables.Definitions;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
+using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.IcebergRest;
 
@@ -66,6 +67,22 @@ internal sealed class CommitValidation(TableCore core)
             .. NestedFields(nested["value"], parent),
     ];
 
+    /// <summary>A purge deletes the files that no snapshot names, including those that an engine is about to commit.</summary>
+    private async Task CheckAfterPurgeAsync(TableState table, Snapshot snapshot, SnapshotFiles files, CancellationToken cancellationToken)
+    {
+        if (table.IsPurging)
+        {
+            throw new TableException(TableError.Conflict, $"The table {table.Name} is being purged. Try again when that has finished.");
+        }
+
+        await StoreCalls.MapAsync(
+            files.Live.Where(entry => entry.Status == EntryStatus.Added && entry.SnapshotId == snapshot.Id),
+            async entry => (await core.Store.ListAsync(entry.File.Key, "", cancellationToken)).Objects.Count > 0
+                ? entry
+                : throw TableException.Invalid(
+                    $"The file {entry.File.Path} does not exist. A purge may have deleted it, so write it again."));
+    }
+
     private async Task CheckSnapshotsAsync(TableState? before, TableMetadata after, CancellationToken cancellationToken)
     {
         try
@@ -78,6 +95,7 @@ internal sealed class CommitValidation(TableCore core)
                     await core.Parts.RequireFullCatalogAsync("an equality delete file", cancellationToken);
                 }
 
+                await (before?.PurgeFence is null ? Task.CompletedTask : CheckAfterPurgeAsync(before, snapshot, files, cancellationToken));
                 if (before is { Settings.HasUniqueIds: true } && snapshot.Operation != "replace"
                     && files.Live.Any(entry => entry is { Status: EntryStatus.Added, File.IsDeletes: false }
                         && entry.SnapshotId == snapshot.Id))

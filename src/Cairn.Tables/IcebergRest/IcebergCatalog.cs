@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
-using Cairn.Tables.Folding;
+using Cairn.Tables.Flushing;
 using Cairn.Tables.Queries;
 
 namespace Cairn.Tables.IcebergRest;
@@ -29,11 +29,11 @@ public sealed class IcebergCatalog
     private readonly CatalogNamespaces _namespaces;
     private readonly CatalogTables _tables;
 
-    internal IcebergCatalog(TableCore core, Folder folder, QueryPlanner planner)
+    internal IcebergCatalog(TableCore core, Flusher flusher, QueryPlanner planner)
     {
         (_core, _planner) = (core, planner);
         _namespaces = new CatalogNamespaces(core);
-        _tables = new CatalogTables(core, folder, _namespaces);
+        _tables = new CatalogTables(core, flusher, _namespaces);
     }
 
     public async Task<CatalogAnswer> AnswerAsync(CatalogRequest request, CancellationToken cancellationToken)

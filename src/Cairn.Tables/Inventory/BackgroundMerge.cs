@@ -70,7 +70,7 @@ internal sealed class BackgroundMerge(TableEnvironment parts, ISqlEngine engine,
             List<RunFile> written = [];
             foreach (int part in Enumerable.Range(0, count))
             {
-                WriteJob job = new(rows with { SelectWritten = source => plan.Select(source, part, count) }, target, []);
+                WriteJob job = new(rows with { SelectWritten = source => plan.Select(source, part, count) }, target);
                 IReadOnlyList<DataFile> output = await engine.WriteAsync(job, stopping);
                 written.AddRange(output.Select(file => new RunFile(file.Key, file.Rows, file.SizeBytes)));
             }

@@ -23,6 +23,8 @@ public sealed class LogObject
     /// <summary>Microseconds since 1970.</summary>
     public long Written => Header.Written;
 
+    public int Rows => Header.Rows;
+
     /// <summary>The day of all rows, counted from 1970; null if they lie on several.</summary>
     public int? Day => TimeText.ToDay(Header.Oldest) is var day && day == TimeText.ToDay(Header.Newest) ? day : null;
 

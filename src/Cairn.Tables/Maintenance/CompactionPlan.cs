@@ -4,7 +4,7 @@ using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Maintenance;
 
-/// <summary>Chooses files to rewrite as one: small files of a partition, or a file of which many rows are deleted.</summary>
+/// <summary>Chooses files to rewrite as one: small files of a partition, a file with many deleted rows, or its many delete files.</summary>
 internal static class CompactionPlan
 {
     private const long SmallBytes = 64 << 20;
@@ -15,8 +15,8 @@ internal static class CompactionPlan
     // Rewriting a file of this size costs less than opening it in a few queries.
     private const long TinyBytes = 128 << 10;
 
-    // Deleting one row in a hundred doubles the processor time of a scan.
-    private const int RowsPerDelete = 100;
+    // A scan skips deleted rows cheaply, so a rewrite mostly saves their space.
+    private const int RowsPerDelete = 10;
 
     /// <summary>Says why Cairn does not compact a table, or returns null if it does.</summary>
     public static string? FindObstacle(TableState table) => table switch
@@ -38,7 +38,7 @@ internal static class CompactionPlan
     /// <param name="today">The first day that is still expected to receive rows.</param>
     /// <param name="parts">Scales the groups to the memory.</param>
     /// <param name="mergesAll">Whether any two small files of a partition are merged, whatever that costs.</param>
-    public static IEnumerable<IReadOnlyList<ScanFile>> Choose(
+    public static IEnumerable<CompactionStep> Choose(
         IReadOnlyList<ScanFile> files, int today, TableEnvironment parts, bool mergesAll)
     {
         (long smallBytes, long targetBytes) = (parts.ScaleJob(SmallBytes), parts.ScaleJob(TargetBytes));
@@ -59,15 +59,17 @@ internal static class CompactionPlan
             if (group.Length > 1)
             {
                 merged.UnionWith(group);
-                yield return group;
+                yield return new CompactionStep(group);
             }
         }
 
         foreach (ScanFile scan in files.Where(scan => !merged.Contains(scan) && scan.Deletes.Count > 0))
         {
-            if (scan.Deletes.Count >= LeastFiles || scan.Deletes.Sum(file => file.Rows) * RowsPerDelete >= scan.File.Rows)
+            bool isSparse = scan.Deletes.Sum(file => file.Rows) * RowsPerDelete >= scan.File.Rows;
+            if (isSparse || scan.Deletes.Count >= LeastFiles)
             {
-                yield return [scan];
+                bool areOwn = scan.Deletes.All(file => file.IsPositionDeletes && file.ReferencedPath is not null);
+                yield return new CompactionStep([scan], MergesOnlyDeletes: !isSparse && areOwn);
             }
         }
     }

@@ -1,7 +1,6 @@
 using Cairn.Primitives.Clocks;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
-using Cairn.Tables.Iceberg;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Maintenance;
@@ -17,6 +16,10 @@ internal sealed class OrphanSweep(TableCore core)
     private const int KeyBytes = 256;
 
     private static readonly TimeSpan Interval = TimeSpan.FromHours(6);
+
+    /// <summary>It takes two sweeps to delete a file, so a node that restarts often must not wait a whole interval for the first.</summary>
+    private static readonly TimeSpan FirstDelay = TimeSpan.FromMinutes(30);
+
     private static readonly TimeSpan LeastAge = TimeSpan.FromDays(3);
 
     private readonly LruCache<Tuple<long, HashSet<string>>> _last = new(core.Parts.Memory.ScaleCache(CacheBytes));
@@ -25,8 +28,9 @@ internal sealed class OrphanSweep(TableCore core)
     public async Task<int> RunIfDueAsync(TableState table, CancellationToken cancellationToken)
     {
         string id = table.Id;
+        long headStart = (long)((Interval - FirstDelay).TotalSeconds * core.Time.TimestampFrequency);
         (long began, HashSet<string> suspects) = _last.Find(id)
-            ?? _last.Put(id, Tuple.Create(core.Time.GetTimestamp(), new HashSet<string>()), 0);
+            ?? _last.Put(id, Tuple.Create(core.Time.GetTimestamp() - headStart, new HashSet<string>()), 0);
         if (core.Time.GetElapsedTime(began) < Interval)
         {
             return 0;
@@ -38,15 +42,10 @@ internal sealed class OrphanSweep(TableCore core)
             return 0;
         }
 
-        HashSet<string> named = await ListNamedAsync(state, cancellationToken);
-
-        // Some S3 clients collapse slashes or decode escapes, so a file's key can differ from its path in a manifest.
-        HashSet<string> unlisted = [.. named.Except(listed.Select(item => item.Key)).Select(key => Path.GetFileName(key))];
-        HashSet<string> orphans = [.. listed
+        HashSet<string> orphans = [.. (await NamedFiles.FindOthersAsync(core, state, listed, cancellationToken))
             .Where(item =>
                 core.Time.GetExpiryTime() - item.Modified > LeastAge && Path.GetExtension(item.Key) is ".parquet" or ".avro" or ".json")
-            .Select(item => item.Key)
-            .Where(key => !named.Contains(key) && !unlisted.Contains(Path.GetFileName(key)))];
+            .Select(item => item.Key)];
         string[] confirmed = [.. orphans.Where(suspects.Contains)];
         await core.Store.DeleteAllAsync(confirmed, cancellationToken);
         orphans.ExceptWith(confirmed);
@@ -55,25 +54,5 @@ internal sealed class OrphanSweep(TableCore core)
         HashSet<string> kept = [.. orphans.Take((int)(core.Parts.Memory.ScaleCache(CacheBytes) / 2 / KeyBytes))];
         _last.Put(id, Tuple.Create(core.Time.GetTimestamp(), kept), (long)kept.Count * KeyBytes);
         return confirmed.Length;
-    }
-
-    private async Task<HashSet<string>> ListNamedAsync(TableState state, CancellationToken cancellationToken)
-    {
-        HashSet<string> named =
-            [state.Root.Metadata, .. state.Metadata.EarlierFiles.Concat(state.Metadata.StatisticsFiles).Select(StoreKeys.KeyOf)];
-        foreach (Snapshot snapshot in state.Metadata.Snapshots)
-        {
-            named.Add(StoreKeys.KeyOf(snapshot.ManifestList));
-            foreach (Manifest manifest in await core.Snapshots.ReadListAsync(state.Metadata, snapshot, cancellationToken))
-            {
-                if (named.Add(StoreKeys.KeyOf(manifest.Path)))
-                {
-                    named.UnionWith((await core.Snapshots.ReadEntriesAsync(state.Metadata, manifest, cancellationToken))
-                        .Where(entry => entry.Status != EntryStatus.Deleted).Select(entry => entry.File.Key));
-                }
-            }
-        }
-
-        return named;
     }
 }

@@ -81,7 +81,8 @@ internal sealed class Retention(TableCore core)
         {
             SelectWritten = rows => $"(FROM {rows} WHERE ({isOld}) IS NOT TRUE)",
         };
-        return await core.Parts.Engine.WriteAsync(new WriteJob(rest, table.Target with { MovesRows = true }, []), cancellationToken);
+        WriteJob job = new(rest, table.Target with { MovesRows = true }) { IsRewrite = true };
+        return await core.Parts.Engine.WriteAsync(job, cancellationToken);
     }
 
     private async Task<TableState?> CommitAsync(
@@ -89,7 +90,7 @@ internal sealed class Retention(TableCore core)
     {
         int days = planned.Settings.RetentionDays;
         FileChange change = new(kept.Count == 0 ? "delete" : "overwrite", kept, old);
-        TableState? committed = await core.CommitFilesAsync(planned, change, Begin, cancellationToken);
+        TableState? committed = await core.CommitFilesAsync(planned, change, Begin, rebase: null, cancellationToken);
         if (committed is not null)
         {
             core.Events.OnNoted(

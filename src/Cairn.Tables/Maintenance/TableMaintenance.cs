@@ -1,9 +1,9 @@
-using System.Runtime.ExceptionServices;
 using Cairn.Primitives.Clocks;
+using Cairn.Primitives.Jobs;
 using Cairn.Tables.Backups;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
-using Cairn.Tables.Engine;
+using Cairn.Tables.Flushing;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Nodes;
 using Cairn.Tables.Queries;
@@ -12,42 +12,46 @@ using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Maintenance;
 
-/// <summary>Looks after the tables that this node owns: retention, compaction, expiry, orphans, and tables that were dropped.</summary>
-internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, TableBackups backups)
+/// <summary>Looks after the tables that this node owns: retention, compaction, keys, expiry, orphans, and dropped tables.</summary>
+internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, TableBackups backups, Flusher flusher)
 {
     // One table must not keep the others waiting.
     private const long BytesPerRound = 2L << 30;
 
     private readonly OrphanSweep _orphans = new(core);
     private readonly Retention _retention = new(core);
+    private readonly KeyIndexer _indexer = new(core);
+    private readonly TableSchedule _schedule = new(core);
+
+    // By table, the fence of the unfinished purge that the last round has seen.
+    private readonly Dictionary<string, string?> _purges = [];
+
+    /// <summary>Makes commits start the work that should not wait for the next round.</summary>
+    public void WatchCommits(BackgroundWork background) => core.Committed += commit => _schedule.Notice(commit, background, KeepUpAsync);
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         IReadOnlySet<string> backupTags = await backups.ListTagsAsync(cancellationToken);
-        foreach (ListedObject root in await core.Store.ListAllAsync(StoreKeys.Roots, cancellationToken))
+        List<ListedObject> runs = nodes.Owns(StoreKeys.Keys) ? await core.Store.ListAllAsync(StoreKeys.Keys, cancellationToken) : [];
+        string[] ids =
+            [.. (await core.Store.ListAllAsync(StoreKeys.Roots, cancellationToken)).Select(root => root.Key[StoreKeys.Roots.Length..])];
+        foreach (string id in ids)
         {
             if (await core.Home.IsCopyAsync(cancellationToken))
             {
                 return;
             }
 
-            string id = root.Key[StoreKeys.Roots.Length..];
-            try
+            if (!nodes.Owns(id) || await TryStepAsync(id, state => KeepAsync(state, backupTags, cancellationToken), cancellationToken))
             {
-                if (nodes.Owns(id) && await core.Roots.ReadAsync(id, cancellationToken) is { } state)
-                {
-                    await (state.Dropped is null
-                        ? KeepAsync(state, backupTags, cancellationToken)
-                        : PurgeIfDueAsync(state, cancellationToken));
-                }
-            }
-            catch (Exception failure) when (failure is not OperationCanceledException)
-            {
-                core.NoteFailure(
-                    TableJobs.Maintenance, $"Maintenance of the table {core.Roots.FindCached(id)?.Name.ToString() ?? id}", failure);
+                core.Stuck.NoteSuccess(id, StuckTables.Maintenance);
             }
         }
 
+        // A node of an earlier release removes a dropped table without its key index.
+        HashSet<string> folders = [.. ids.Select(StoreKeys.KeysOf)];
+        await core.Store.DeleteAllAsync(
+            runs.Select(run => run.Key).Where(key => !folders.Contains(key[..(key.LastIndexOf('/') + 1)])), cancellationToken);
         if (nodes.Owns(StoreKeys.Turns))
         {
             await TicketQueue.SweepAsync(core.Parts, cancellationToken);
@@ -59,58 +63,106 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
         }
     }
 
+    /// <summary>Compacts a table on request, and indexes the result.</summary>
     /// <returns>The number of files that were replaced.</returns>
-    public async Task<int> CompactAsync(TableState state, bool isRequested, CancellationToken cancellationToken)
+    public async Task<int> CompactAsync(TableName name, CancellationToken cancellationToken) => await _schedule.InTurnAsync(
+        (await core.Names.ReadAsync(name, cancellationToken)).Id,
+        async () => await CompactAsync(await core.Names.ReadAsync(name, cancellationToken), isRequested: true, cancellationToken),
+        cancellationToken);
+
+    private async Task<int> CompactAsync(TableState state, bool isRequested, CancellationToken cancellationToken)
     {
         if (CompactionPlan.FindObstacle(state) is { } obstacle)
         {
             throw TableException.Invalid(obstacle);
         }
 
-        (long room, int replaced) = (BytesPerRound, 0);
         SnapshotFiles files = await core.ReadFilesAsync(state, cancellationToken);
         if (!state.IsManaged && files.Live.FirstOrDefault(entry => entry.File.Partition is null) is { } unplaced)
         {
             throw unplaced.File.UnknownPartition();
         }
 
-        MetadataEdit? Begin(TableState newest) =>
-            newest.IsMaintained && !CompactionPlan.HasRestoredColumn(state.Metadata, newest.Metadata) ? core.Roots.Edit(newest) : null;
-        ExceptionDispatchInfo? skipped = null;
-        int today = TimeText.ToDay(core.Time.GetUtcNow());
-        foreach (IReadOnlyList<ScanFile> group in CompactionPlan
-            .Choose(files.Scans, today, core.Parts, mergesAll: isRequested && state.IsManaged)
-            .TakeWhile(_ => room > 0))
+        _schedule.NoteCompaction(state.Id);
+        long used = 0;
+        IEnumerable<CompactionStep> steps = CompactionPlan
+            .Choose(files.Scans, TimeText.ToDay(core.Time.GetUtcNow()), core.Parts, mergesAll: isRequested && state.IsManaged)
+            .TakeWhile(step => (used += step.ReplacedBytes) - step.ReplacedBytes < BytesPerRound);
+        int replaced;
+        try
         {
-            room -= group.Sum(scan => scan.File.SizeBytes);
-            FileTarget target = state.Target with { Partition = state.IsManaged ? null : group[0].File.Partition, MovesRows = true };
-            WriteJob job = new(new TableScan(state.Id, state.Metadata.Columns, group, [], false), target, []);
-            IReadOnlyList<DataFile> written;
-            try
-            {
-                written = await core.Parts.Engine.WriteAsync(job, cancellationToken);
-            }
-            catch (Exception failure) when (failure is FileGoneException
-                or TableException { Error: TableError.Unavailable or TableError.Damaged })
-            {
-                // A file that cannot be read costs only its own group.
-                skipped ??= ExceptionDispatchInfo.Capture(failure);
-                continue;
-            }
-
-            if (await core.CommitFilesAsync(state, new FileChange("replace", written, group), Begin, cancellationToken) is not null)
-            {
-                replaced += group.Count;
-                core.Events.OnNoted($"Compacted {group.Count} files of the table {state.Name} into {written.Count}.");
-            }
+            replaced = await new Compactor(core, state).RunAsync(steps, cancellationToken);
+        }
+        catch (Exception failure) when (failure is TableException or FileGoneException)
+        {
+            // The other steps may have succeeded.
+            await _indexer.RunAsync(state, isPurging: false, cancellationToken);
+            throw;
         }
 
-        skipped?.Throw();
+        await _indexer.RunAsync(state, isPurging: false, cancellationToken);
         return replaced;
+    }
+
+    /// <returns>False if the step has failed.</returns>
+    private async Task<bool> TryStepAsync(string id, Func<TableState, Task> step, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _schedule.InTurnAsync(
+                id,
+                async () =>
+                {
+                    await (await core.Roots.ReadAsync(id, cancellationToken) is { } state ? step(state) : Task.CompletedTask);
+                    return true;
+                },
+                cancellationToken);
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException)
+        {
+            core.Stuck.NoteFailure(id, StuckTables.Maintenance, failure);
+            core.NoteFailure(
+                TableJobs.Maintenance, $"Maintenance of the table {core.Roots.FindCached(id)?.Name.ToString() ?? id}", failure);
+            return false;
+        }
+    }
+
+    private async Task KeepUpAsync(TableState committed, bool compacts, CancellationToken cancellationToken)
+    {
+        // A step that keeps failing is tried only once in each round.
+        if (!core.Stuck.List().Any(stuck => (stuck.TableId, stuck.Step) == (committed.Id, StuckTables.Maintenance)))
+        {
+            await TryStepAsync(committed.Id, StepAsync, cancellationToken);
+        }
+
+        async Task StepAsync(TableState state) =>
+            await (state.Dropped is not null || await core.Home.IsCopyAsync(cancellationToken) ? Task.CompletedTask
+                : compacts ? CompactAsync(state, isRequested: false, cancellationToken)
+                : await _indexer.IsDueAsync(state, cancellationToken) ? _indexer.RunAsync(state, isPurging: false, cancellationToken)
+                : Task.CompletedTask);
     }
 
     private async Task KeepAsync(TableState state, IReadOnlySet<string> backupTags, CancellationToken cancellationToken)
     {
+        if (state.Dropped is not null)
+        {
+            await RemoveIfDueAsync(state, cancellationToken);
+            return;
+        }
+
+        // A purge that is still unfinished a round later has probably lost its node. If not, its caller waits for this run.
+        bool isAbandoned = _purges.Remove(state.Id, out string? fence) && state.IsPurging && fence == state.PurgeFence;
+        if (isAbandoned)
+        {
+            await new RowPurge(core, flusher).ResumeAsync(state, cancellationToken);
+            return;
+        }
+
+        if (state.IsPurging)
+        {
+            _purges[state.Id] = state.PurgeFence;
+        }
+
         await core.Roots.EditAsync(state.Id, newest => Expire(newest, backupTags), cancellationToken);
         state = await _retention.RunAsync(state, BytesPerRound, cancellationToken);
         if (state.CollectsGarbage && await _orphans.RunIfDueAsync(state, cancellationToken) is > 0 and var deleted)
@@ -145,7 +197,7 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
         return edit;
     }
 
-    private async Task PurgeIfDueAsync(TableState state, CancellationToken cancellationToken)
+    private async Task RemoveIfDueAsync(TableState state, CancellationToken cancellationToken)
     {
         DateTimeOffset limit = core.Time.GetExpiryTime().AddDays(-core.Parts.Options.BackupRetentionDays);
         bool IsDue(TableState table) => table.Dropped < limit || core.Staged.IsAbandoned(table);
@@ -162,7 +214,7 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
                 ? core.Roots.Edit(newest).SetProperty(TableProperties.Purged, "true")
                 : null,
             cancellationToken);
-        if (purged is { IsPurged: true } && await Purge.RunAsync(core.Store, purged, cancellationToken) is > 0 and var deleted)
+        if (purged is { IsPurged: true } && await TableRemoval.RunAsync(core.Store, purged, cancellationToken) is > 0 and var deleted)
         {
             core.Events.OnNoted($"Deleted {deleted} files of the dropped table {state.Name}.");
         }

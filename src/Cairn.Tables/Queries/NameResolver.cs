@@ -3,8 +3,8 @@ using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Inventory;
 using Cairn.Tables.Log;
+using Cairn.Tables.ObjectQueries;
 using Cairn.Tables.Parsing;
-using Cairn.Tables.Sources;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Queries;

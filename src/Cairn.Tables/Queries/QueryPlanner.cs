@@ -71,11 +71,12 @@ internal sealed class QueryPlanner(TableCore core)
                 || (rules.Type != ColumnRules.Json && (rules.FindWidth() is null || !condition.Value.EndsWith(' ')));
             ColumnCondition[] conditions = [.. FileFilter.Bind(table.Conditions, parameters).Where(ComparesText)];
             IReadOnlyList<ScanFile> chosen = FileFilter.Apply(files.Scans, columns, conditions);
-            return new TableScan(
+            TableScan scan = new(
                 view.State.Id, columns, chosen, log.ConvertAll(item => item.NamedAsIn(metadata)), view.State.Settings.HasUniqueIds)
             {
                 Conditions = conditions,
             };
+            return await core.Keys.PlanAsync(scan, cancellationToken);
         });
         return query.Inventories.AddTo(
             new QueryJob(query.Statement, scans, parameters) { Objects = query.Objects, Warn = query.Warn });

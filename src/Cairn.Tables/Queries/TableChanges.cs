@@ -4,7 +4,7 @@ using Cairn.Tables.Core;
 using Cairn.Tables.Core.Drafts;
 using Cairn.Tables.Core.Turns;
 using Cairn.Tables.Engine;
-using Cairn.Tables.Folding;
+using Cairn.Tables.Flushing;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
 using Cairn.Tables.Rows;
@@ -26,11 +26,11 @@ public sealed class TableChanges
 
     private readonly TableCore _core;
     private readonly QueryPlanner _planner;
-    private readonly Folder _folder;
+    private readonly Flusher _flusher;
     private readonly RowIds _ids;
 
-    internal TableChanges(TableCore core, QueryPlanner planner, Folder folder, RowIds ids) =>
-        (_core, _planner, _folder, _ids) = (core, planner, folder, ids);
+    internal TableChanges(TableCore core, QueryPlanner planner, Flusher flusher, RowIds ids) =>
+        (_core, _planner, _flusher, _ids) = (core, planner, flusher, ids);
 
     /// <summary>The row with this id as a JSON object; of several, the one with the latest timestamp.</summary>
     public Task<ReadOnlyMemory<byte>?> FindAsync(string table, string id, CancellationToken cancellationToken) => TableCore.PlanAsync(
@@ -69,7 +69,7 @@ public sealed class TableChanges
             IReadOnlyList<ScanFile> files = FileFilter.Apply(
                 (await _core.ReadFilesAsync(state, cancellationToken)).Scans, state.Metadata.Columns, [new("id", "=", "text", id)]);
             TableState extended = await _core.EnsureColumnsAsync(state, rows, cancellationToken);
-            IReadOnlyList<DataFile> written = await _folder.WriteAsync(extended, rows, files, isFlush: false, cancellationToken);
+            IReadOnlyList<DataFile> written = await _flusher.WriteAsync(extended, rows, files, isFlush: false, cancellationToken);
             return new ChangeResult(written, 1) { Extended = extended };
         }, cancellationToken);
     }
@@ -188,12 +188,12 @@ public sealed class TableChanges
 
         async Task<long?> TryAsync()
         {
-            TableState state = (await _folder.FoldAllAsync(name, cancellationToken)).RequireManaged();
+            TableState state = (await _flusher.FlushAllAsync(name, cancellationToken)).RequireManaged();
             ChangeResult result = await write(state);
             if (_core.Drafts is null
                 && await PendingNumbers.TryAwaitAsync(_core.Parts, state, result.Files, cancellationToken))
             {
-                await _folder.FoldAllAsync(name, cancellationToken);
+                await _flusher.FlushAllAsync(name, cancellationToken);
             }
 
             bool isDone = result.Files.Count == 0

@@ -2,7 +2,7 @@ using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Inventory;
-using Cairn.Tables.Sources;
+using Cairn.Tables.ObjectQueries;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Queries;

@@ -6,7 +6,7 @@ using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Core.Drafts;
 using Cairn.Tables.Definitions;
-using Cairn.Tables.Folding;
+using Cairn.Tables.Flushing;
 using Cairn.Tables.IcebergRest;
 using Cairn.Tables.Inventory;
 using Cairn.Tables.Log;
@@ -34,7 +34,7 @@ public sealed class TableService : IAsyncDisposable
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(3);
 
     private readonly TableCore _core;
-    private readonly Folder _folder;
+    private readonly Flusher _flusher;
     private readonly RowIds _ids;
     private readonly NodeRegistry _nodes;
     private readonly LogWatch _watch;
@@ -45,22 +45,22 @@ public sealed class TableService : IAsyncDisposable
     public TableService(TableServiceParts parts)
     {
         _core = new TableCore(parts);
-        _folder = new Folder(_core);
+        _flusher = new Flusher(_core);
         _nodes = _core.Nodes;
-        _watch = new LogWatch(_core, _folder, _nodes);
+        _background = new BackgroundWork(parts.Work, failure => Events.OnFailed("Background work", failure));
+        _watch = new LogWatch(_core, _flusher, _nodes, _background);
         _ids = new RowIds(parts);
         QueryPlanner planner = new(_core);
-        Definitions = new TableDefinitions(_core, _folder);
+        Definitions = new TableDefinitions(_core, _flusher);
         Writes = new TableWrites(_core, _watch, _ids);
-        Loads = new TableLoads(_core, _folder, _ids);
-        Changes = new TableChanges(_core, planner, _folder, _ids);
-        Queries = CreateQueries(_core, _folder);
-        Backups = new TableBackups(_core, _folder);
-        Restores = new TableRestores(_core, _folder, Backups);
-        Iceberg = new IcebergCatalog(_core, _folder, planner);
-        _maintenance = new TableMaintenance(_core, _nodes, Backups);
-        _background = new BackgroundWork(parts.Work, failure => Events.OnFailed("Background work", failure));
-        SourceParts sourceParts = new(_core, _folder, _watch, Writes);
+        Loads = new TableLoads(_core, _flusher, _ids);
+        Changes = new TableChanges(_core, planner, _flusher, _ids);
+        Queries = CreateQueries(_core, _flusher);
+        Backups = new TableBackups(_core, _flusher);
+        Restores = new TableRestores(_core, _flusher, Backups);
+        Iceberg = new IcebergCatalog(_core, _flusher, planner);
+        _maintenance = new TableMaintenance(_core, _nodes, Backups, _flusher);
+        SourceParts sourceParts = new(_core, _flusher, _watch, Writes);
         _sources = new SourceSupervisor(sourceParts, _background);
         Sources = new TableSources(sourceParts, _sources);
     }
@@ -87,6 +87,9 @@ public sealed class TableService : IAsyncDisposable
 
     public LogBacklog Backlog => _watch.Backlog;
 
+    /// <summary>The tables whose flush or maintenance keeps failing on this node.</summary>
+    public IReadOnlyList<StuckTable> Stuck => _core.Stuck.List();
+
     public InventoryFiles Inventories => _core.Inventories;
 
     /// <summary>Creates a writer for the inventory and the journal of one bucket. Its merges end with this service.</summary>
@@ -97,10 +100,10 @@ public sealed class TableService : IAsyncDisposable
     /// </summary>
     public TableSession OpenSession()
     {
-        TableDrafts drafts = new(_core, _folder.FoldAllAsync);
+        TableDrafts drafts = new(_core, _flusher.FlushAllAsync);
         TableCore own = new(_core, drafts);
-        DraftCommit commit = new(_core, _folder, drafts.Copied);
-        return new TableSession(own, CreateQueries(own, new Folder(own)), Queries, commit);
+        DraftCommit commit = new(_core, _flusher, drafts.Copied);
+        return new TableSession(own, CreateQueries(own, new Flusher(own)), Queries, commit);
     }
 
     /// <summary>Starts the background jobs. They write nothing until a table exists, and nothing into a copy.</summary>
@@ -108,6 +111,7 @@ public sealed class TableService : IAsyncDisposable
     {
         TableOptions options = _core.Parts.Options;
         TimeSpan backupPause = options.BackupInterval < BackupPause ? options.BackupInterval.Value : BackupPause;
+        _maintenance.WatchCommits(_background);
         StartPeriodic(TableJobs.Announce, "Announcing this node", NodeRegistry.Interval, _nodes.AnnounceAsync);
         StartJob(TableJobs.Flush, PolicyOf("Listing the log", FailurePause) with { WaitAsync = _watch.WaitAsync }, _watch.StepAsync);
         StartPeriodic(TableJobs.Maintenance, "Maintenance", options.MaintenanceInterval, MaintainAsync);
@@ -134,16 +138,13 @@ public sealed class TableService : IAsyncDisposable
     public Task<IReadOnlyList<TableNode>> ListNodesAsync(CancellationToken cancellationToken) => _nodes.ListAsync(cancellationToken);
 
     /// <summary>Returns once every row that was acknowledged before the call is in Parquet, where other engines see it.</summary>
-    public Task FoldAsync(string table, CancellationToken cancellationToken) =>
-        _folder.FoldAllAsync(TableName.Parse(table), cancellationToken);
+    public Task FlushAsync(string table, CancellationToken cancellationToken) =>
+        _flusher.FlushAllAsync(TableName.Parse(table), cancellationToken);
 
     /// <summary>Compacts immediately. In Cairn's own tables, it merges all small files of each day.</summary>
     /// <returns>The number of files that were replaced.</returns>
-    public Task<int> CompactAsync(string table, CancellationToken cancellationToken) => TableCore.PlanAsync(async () =>
-        await _maintenance.CompactAsync(
-            await _core.Names.ReadAsync(TableName.Parse(table), cancellationToken),
-            isRequested: true,
-            cancellationToken));
+    public Task<int> CompactAsync(string table, CancellationToken cancellationToken) =>
+        TableCore.PlanAsync(() => _maintenance.CompactAsync(TableName.Parse(table), cancellationToken));
 
     /// <summary>Stops the background jobs. Rows that are still in the log stay there, and any node can flush them.</summary>
     public async ValueTask DisposeAsync()
@@ -159,11 +160,11 @@ public sealed class TableService : IAsyncDisposable
         }
     }
 
-    private TableQueries CreateQueries(TableCore core, Folder folder)
+    private TableQueries CreateQueries(TableCore core, Flusher flusher)
     {
         QueryPlanner planner = new(core);
-        TableChanges changes = new(core, planner, folder, _ids);
-        CommandRunner commands = new(core, planner, changes, new(core, folder), new(core, folder), new(core, folder));
+        TableChanges changes = new(core, planner, flusher, _ids);
+        CommandRunner commands = new(core, planner, changes, new(core, flusher), new(core, flusher), new(core, flusher));
         return new TableQueries(core, planner, commands);
     }
 

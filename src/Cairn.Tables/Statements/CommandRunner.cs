@@ -203,7 +203,7 @@ internal sealed class CommandRunner(
 
     private Task DefineAsync(Command command, QueryRequest request, CancellationToken cancellationToken) => command switch
     {
-        Command.AlterHistory alter => history.RunAsync(alter, cancellationToken),
+        Command.AlterHistory alter => history.RunAsync(alter, request.Warn, cancellationToken),
         Command.AlterSettings alter => ConfigureAsync(alter, cancellationToken),
         Command.RenameTable rename => new RenameRunner(core, request).RunAsync(rename, cancellationToken),
         CommentCommand comment => comments.RunAsync(comment, cancellationToken),

@@ -1,6 +1,6 @@
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
-using Cairn.Tables.Folding;
+using Cairn.Tables.Flushing;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
@@ -9,7 +9,7 @@ using Cairn.Tables.Syntax;
 namespace Cairn.Tables.Statements;
 
 /// <summary>Runs COMMENT ON. The caller has checked the permissions.</summary>
-internal sealed class CommentRunner(TableCore core, Folder folder)
+internal sealed class CommentRunner(TableCore core, Flusher flusher)
 {
     /// <summary>An attempt fails only if another request has changed the same view or namespace meanwhile.</summary>
     private const int Tries = 8;
@@ -84,7 +84,7 @@ internal sealed class CommentRunner(TableCore core, Folder folder)
         if (await core.Names.FindViewFileAsync(comment.Name, cancellationToken) is not { } file)
         {
             // A column that exists only in the log has no field ID yet.
-            TableState table = await folder.FoldAllAsync(comment.Name, cancellationToken);
+            TableState table = await flusher.FlushAllAsync(comment.Name, cancellationToken);
             await core.Roots.EditAsync(table.Id, state => Edit(state, comment), cancellationToken);
             return true;
         }

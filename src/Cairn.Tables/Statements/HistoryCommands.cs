@@ -3,21 +3,29 @@ using System.Text.Json.Nodes;
 using Cairn.Tables.Backups;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
-using Cairn.Tables.Folding;
+using Cairn.Tables.Flushing;
 using Cairn.Tables.Iceberg;
+using Cairn.Tables.Maintenance;
 using Cairn.Tables.Syntax;
 
 namespace Cairn.Tables.Statements;
 
-/// <summary>Creates and drops branches and tags, and switches the maintenance of other engines' tables.</summary>
-internal sealed class HistoryCommands(TableCore core, Folder folder)
+/// <summary>Creates and drops branches and tags, purges tables, and switches the maintenance of other engines' tables.</summary>
+internal sealed class HistoryCommands(TableCore core, Flusher flusher)
 {
     private const int MaxNameLength = 255;
 
-    public async Task RunAsync(Command.AlterHistory command, CancellationToken cancellationToken)
+    public async Task RunAsync(Command.AlterHistory command, Action<string> warn, CancellationToken cancellationToken)
     {
+        if (command is Command.PurgeTable)
+        {
+            await new RowPurge(core, flusher).RunAsync(command.Name, cancellationToken);
+            warn(RowPurge.Remainder);
+            return;
+        }
+
         // The flush makes a new branch or tag include every acknowledged row.
-        TableState table = await folder.FoldAllAsync(command.Name, cancellationToken);
+        TableState table = await flusher.FlushAllAsync(command.Name, cancellationToken);
         await core.Roots.EditAsync(table.Id, state => command switch
         {
             _ when !state.IsCalled(command.Name) => throw TableNames.NotFound(command.Name),

@@ -13,6 +13,7 @@ public static class StoreKeys
     public const string Namespaces = "_cairn/namespaces/";
     public const string Roots = "_cairn/roots/";
     public const string Log = "_cairn/log/";
+    public const string Keys = "_cairn/keys/";
     public const string Backups = "_cairn/backups/";
     public const string Results = "_cairn/results/";
     public const string Nodes = "_cairn/nodes/";
@@ -28,6 +29,8 @@ public static class StoreKeys
     public static string FolderOf(string tableId) => $"{Tables}{tableId}/";
 
     public static string LogOf(string tableId) => $"{Log}{tableId}/";
+
+    public static string KeysOf(string tableId) => $"{Keys}{tableId}/";
 
     public static bool IsExternal(string key) => key.StartsWith(External, StringComparison.Ordinal);
 

@@ -45,6 +45,9 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
     public Func<string, CancellationToken, ValueTask<string?>> AllowFullExactTablesAsync { get; init; } =
         static (_, _) => default;
 
+    /// <summary>The same check for purges, whose fence every node must respect.</summary>
+    public Func<string, CancellationToken, ValueTask<string?>> AllowPurgeAsync { get; init; } = static (_, _) => default;
+
     /// <summary>Null where tables are only read.</summary>
     internal TableHome? Home { get; init; }
 
@@ -65,6 +68,9 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
     /// <inheritdoc cref="RequireFullCatalogAsync"/>
     internal Task RequireFullExactTablesAsync(string feature, CancellationToken cancellationToken) =>
         RequireAsync(AllowFullExactTablesAsync(feature, cancellationToken));
+
+    /// <inheritdoc cref="RequireFullCatalogAsync"/>
+    internal Task RequirePurgeAsync(CancellationToken cancellationToken) => RequireAsync(AllowPurgeAsync("PURGE", cancellationToken));
 
     /// <summary>The size of a job whose rows pass through both the heap and a worker.</summary>
     /// <param name="full">Its bytes or cells when memory is plentiful.</param>

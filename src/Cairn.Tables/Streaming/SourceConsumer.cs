@@ -1,6 +1,6 @@
 using Cairn.Primitives.Scheduling;
 using Cairn.Tables.Catalog;
-using Cairn.Tables.Folding;
+using Cairn.Tables.Flushing;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Topics;
 
@@ -71,7 +71,7 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
     /// <returns>The delay before the next round.</returns>
     private async Task<TimeSpan> RunRoundAsync(CancellationToken cancellationToken)
     {
-        long logShare = parts.Core.Parts.ScaleJob(FoldPlan.FoldBytes) / Math.Max(1, local.Assignment.NodeCount);
+        long logShare = parts.Core.Parts.ScaleJob(FlushPlan.FlushBytes) / Math.Max(1, local.Assignment.NodeCount);
         await _writer.WaitForFlushAsync(logShare, cancellationToken);
         await RefreshAsync(cancellationToken); // (1)
         bool mayRead = _source is { IsPaused: false, Stop: null } && !HasVoidOffset && !IsRecreated(_topic);

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
-using Cairn.Tables.Folding;
+using Cairn.Tables.Flushing;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
 using Cairn.Tables.Rows;
@@ -19,7 +19,7 @@ namespace Cairn.Tables.Streaming;
 /// Concurrency: any number of nodes may append. Those that lose read the position again.
 /// See: docs/design/kafka.md.
 /// </remarks>
-internal sealed class TopicLanes(TableCore core, Folder folder, string tableId, string topic)
+internal sealed class TopicLanes(TableCore core, Flusher flusher, string tableId, string topic)
 {
     public const string Dropped = "The table of this source was dropped. Restore the table, or remove the source. "
         + "A copy of the table has no offsets, so a new source for it needs a start after the copied rows.";
@@ -36,7 +36,7 @@ internal sealed class TopicLanes(TableCore core, Folder folder, string tableId, 
             ? await core.Log.ReadColumnsAsync(view, cancellationToken)
             : []);
 
-    public Task FlushAsync(CancellationToken cancellationToken) => folder.FoldAsync(tableId, "size", cancellationToken);
+    public Task FlushAsync(CancellationToken cancellationToken) => flusher.FlushAsync(tableId, "size", cancellationToken);
 
     /// <summary>Records where partitions begin, unless the table already knows them.</summary>
     public Task RegisterAsync(string topicId, IReadOnlyList<long> starts, CancellationToken cancellationToken) =>
@@ -93,7 +93,7 @@ internal sealed class TopicLanes(TableCore core, Folder folder, string tableId, 
 
             if (!gaps.Add(broken.Last.Key))
             {
-                await folder.FoldAllAsync((await ReadTableAsync(cancellationToken)).Name, cancellationToken);
+                await flusher.FlushAllAsync((await ReadTableAsync(cancellationToken)).Name, cancellationToken);
                 await core.Roots.EditAsync(tableId, table => VoidBehindGap(table, broken), cancellationToken);
             }
         }

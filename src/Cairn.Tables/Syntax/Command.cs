@@ -77,6 +77,8 @@ internal abstract record Command
 
     public sealed record SetMaintenance(TableName Name, bool IsEnabled) : AlterHistory(Name);
 
+    public sealed record PurgeTable(TableName Name) : AlterHistory(Name);
+
     public sealed record RenameTable(TableName Name, TableName NewName) : Command;
 
     public sealed record DropTable(TableName Name, bool IfExists) : Command;

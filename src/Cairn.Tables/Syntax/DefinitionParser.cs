@@ -45,7 +45,7 @@ internal static class DefinitionParser
         reader.Usage = "ALTER TABLE [IF EXISTS] table {ADD COLUMN name type | DROP COLUMN name | RENAME COLUMN name TO name | "
             + "ALTER COLUMN name {TYPE type | DROP NOT NULL | SET DEFAULT value | DROP DEFAULT} | "
             + "RENAME TO name | SET SCHEMA name | SET (option = value, ...) | "
-            + "CREATE {BRANCH | TAG} name [AS OF VERSION id] | DROP {BRANCH | TAG} name | {ENABLE | DISABLE} MAINTENANCE}";
+            + "CREATE {BRANCH | TAG} name [AS OF VERSION id] | DROP {BRANCH | TAG} name | {ENABLE | DISABLE} MAINTENANCE | PURGE}";
         return CompoundParser.ReadAlter(reader, ReadTableChange);
     }
 

@@ -3,11 +3,16 @@ using Cairn.Tables.Catalog;
 
 namespace Cairn.Tables.Syntax;
 
-/// <summary>Reads the clauses of ALTER TABLE for branches, tags and maintenance.</summary>
+/// <summary>Reads the clauses of ALTER TABLE for branches, tags, maintenance and purges.</summary>
 internal static class HistoryParser
 {
     public static Command.AlterHistory? TryRead(SqlReader reader, TableName table)
     {
+        if (reader.TryRead("purge"))
+        {
+            return new Command.PurgeTable(table);
+        }
+
         bool enables = reader.TryRead("enable maintenance");
         if (enables || reader.TryRead("disable maintenance"))
         {

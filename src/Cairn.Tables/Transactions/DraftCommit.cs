@@ -1,7 +1,7 @@
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Core.Drafts;
-using Cairn.Tables.Folding;
+using Cairn.Tables.Flushing;
 using Cairn.Tables.Iceberg;
 
 namespace Cairn.Tables.Transactions;
@@ -15,7 +15,7 @@ namespace Cairn.Tables.Transactions;
 /// Failure: nothing is visible before (2). After it, the next lookup of the name performs (3).
 /// See: docs/design/transactions.md.
 /// </remarks>
-internal sealed class DraftCommit(TableCore core, Folder folder, CopiedTables copied)
+internal sealed class DraftCommit(TableCore core, Flusher flusher, CopiedTables copied)
 {
     /// <summary>Returns the commits that the drafts need, in their order. More than one is not atomic.</summary>
     public async Task<TableState[][]> PlanAsync(
@@ -158,7 +158,7 @@ internal sealed class DraftCommit(TableCore core, Folder folder, CopiedTables co
     {
         try
         {
-            await folder.FoldAllAsync(name, cancellationToken);
+            await flusher.FlushAllAsync(name, cancellationToken);
         }
         catch (TableException failure) when (failure.Error == TableError.NotFound)
         {

@@ -1,6 +1,6 @@
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
-using Cairn.Tables.Folding;
+using Cairn.Tables.Flushing;
 using Cairn.Tables.Log;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Storage;
@@ -26,7 +26,7 @@ internal sealed class Lane(TableCore core, string tableId, SemaphoreSlim turns)
     // long to come back. Otherwise they would settle into two halves that take turns, each waiting for the other's put.
     private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(3);
 
-    private readonly long _objectBytes = Math.Min(ObjectBytes, core.Parts.ScaleJob(FoldPlan.FoldBytes));
+    private readonly long _objectBytes = Math.Min(ObjectBytes, core.Parts.ScaleJob(FlushPlan.FlushBytes));
     private readonly Lock _gate = new();
     private readonly Queue<(RowBatch Batch, TaskCompletionSource<TableOutline?> Done)> _waiting = new();
     private LogEntry? _last;

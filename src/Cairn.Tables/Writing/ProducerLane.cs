@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
-using Cairn.Tables.Folding;
+using Cairn.Tables.Flushing;
 using Cairn.Tables.Log;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Storage;

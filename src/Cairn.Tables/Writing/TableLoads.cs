@@ -4,7 +4,7 @@ using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Core.Drafts;
 using Cairn.Tables.Engine;
-using Cairn.Tables.Folding;
+using Cairn.Tables.Flushing;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
 using Cairn.Tables.Rows;
@@ -24,10 +24,10 @@ public sealed class TableLoads
     private const int MisfitsNamed = 20;
 
     private readonly TableCore _core;
-    private readonly Folder _folder;
+    private readonly Flusher _flusher;
     private readonly RowIds _ids;
 
-    internal TableLoads(TableCore core, Folder folder, RowIds ids) => (_core, _folder, _ids) = (core, folder, ids);
+    internal TableLoads(TableCore core, Flusher flusher, RowIds ids) => (_core, _flusher, _ids) = (core, flusher, ids);
 
     /// <summary>Loads all rows or none. The table and its new columns are made first, and stay if the load fails later.</summary>
     /// <param name="table">The table.</param>
@@ -90,7 +90,7 @@ public sealed class TableLoads
             }
 
             ScanFile[] replaced = await ReadReplacedAsync(planned, files, cancellationToken);
-            writing.Enqueue((_folder.WriteAsync(state, full, replaced, isFlush: false, cancellationToken), filling));
+            writing.Enqueue((_flusher.WriteAsync(state, full, replaced, isFlush: false, cancellationToken), filling));
             filling = free ?? new(filling.Capacity);
         }
     }
@@ -113,11 +113,11 @@ public sealed class TableLoads
         {
             foreach (RowSpan rows in file.Pieces)
             {
-                WriteJob job = new(shape, state.Target, await ReadReplacedAsync(state, files, cancellationToken))
-                {
-                    Upload = new UploadPiece(file, rows, state.Settings, now),
-                };
-                files.AddRange(await _core.Parts.Engine.WriteAsync(job, cancellationToken));
+                WriteJob job = new(shape, state.Target) { Upload = new UploadPiece(file, rows, state.Settings, now) };
+                ScanFile[] replaced = await ReadReplacedAsync(state, files, cancellationToken);
+                IReadOnlyList<DataFile> written = await _core.Parts.Engine.WriteAsync(job, cancellationToken);
+                files.AddRange(written);
+                files.AddRange(await new Replacements(_core).DeleteAsync(state, written, replaced, cancellationToken));
             }
         }
         catch (TableException failure) when (failure.Error is TableError.Invalid or TableError.Stopped)
@@ -180,13 +180,14 @@ public sealed class TableLoads
     private async Task CommitAsync(
         TableState planned, TableState extended, List<DataFile> files, SerialNumbers serials, CancellationToken cancellationToken)
     {
-        if (files.Count > 0 && await _core.CommitFilesAsync(planned, FileChange.Of(files), Begin, cancellationToken) is null)
+        TableCore.Rebase? rebase = planned.Settings.HasUniqueIds ? new Replacements(_core).RebaseAsync : null;
+        if (files.Count > 0 && await _core.CommitFilesAsync(planned, FileChange.Of(files), Begin, rebase, cancellationToken) is null)
         {
             throw Changed(planned.Name);
         }
 
         MetadataEdit? Begin(TableState newest) => newest.Name == planned.Name && !newest.HasUndone(extended)
-            && Folder.KeepsIdsUnique(planned, newest) && !SerialCounters.MayRepeat(planned, files, newest)
+            && !SerialCounters.MayRepeat(planned, files, newest)
                 ? serials.Record(_core.Roots.Edit(newest))
                 : null;
     }
@@ -196,7 +197,7 @@ public sealed class TableLoads
     {
         await _core.EnsureTableAsync(name, new TableSettings(), declared, cancellationToken);
         // Rows in the log are older than the load, and have the first say about the types of their columns.
-        TableState state = (await _folder.FoldAllAsync(name, cancellationToken)).RequireManaged();
+        TableState state = (await _flusher.FlushAllAsync(name, cancellationToken)).RequireManaged();
         if (state.Outline.IsExact)
         {
             return state;

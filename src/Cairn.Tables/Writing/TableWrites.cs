@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
-using Cairn.Tables.Folding;
+using Cairn.Tables.Flushing;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Storage;
 
@@ -22,7 +22,7 @@ public sealed class TableWrites
     // A worker needs this much to flush a column. Rows of a wider table would stay in the log, and queries of it would fail.
     private const int WriterBytesPerColumn = 512 << 10;
 
-    // A fold is a dozen calls in a row. Behind the puts of a thousand lanes in a busy store, folds would starve and the logs would grow.
+    // A flush is a dozen calls in a row. Behind the puts of a thousand lanes in a busy store, folds would starve and the logs would grow.
     private const int LanesAtOnce = 64;
 
     // How long rows are checked against settings and columns that another node may have changed.

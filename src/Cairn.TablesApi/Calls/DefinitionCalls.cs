@@ -79,10 +79,10 @@ internal sealed class DefinitionCalls(TableService service)
         return new($"Files replaced by compaction: {await service.CompactAsync(name, cancellationToken)}.");
     }
 
-    public async Task<Answers.Done> FoldAsync(string name, Caller caller, CancellationToken cancellationToken)
+    public async Task<Answers.Done> FlushAsync(string name, Caller caller, CancellationToken cancellationToken)
     {
         caller.Demand(TableAction.Write, name);
-        await service.FoldAsync(name, cancellationToken);
+        await service.FlushAsync(name, cancellationToken);
         return new($"The log of {name} was flushed.");
     }
 

@@ -22,11 +22,19 @@ internal sealed class NodeCalls(TableService service, ServiceModel model, NodeHe
     public async Task<Answers.Health> CheckAsync()
     {
         string? problem = await health.FindProblemAsync();
-        return new(problem is null ? Healthy : "unhealthy", DateTimeOffset.UtcNow, Version, new()
+        Dictionary<string, string> details = new()
         {
             ["node"] = problem is "starting" or "leaving" ? problem : "serving",
             ["minio"] = problem is null ? Healthy : problem == "unreachable" ? problem : "unknown",
-        });
+        };
+
+        // The node stays healthy, because it still serves, and a restart would not help. Anybody may read this, so no table is named.
+        foreach (IGrouping<string, StuckTable> step in service.Stuck.GroupBy(table => table.Step))
+        {
+            details[step.Key] = $"failing: {string.Join(", ", step.Select(table => table.Cause).Distinct().Order(StringComparer.Ordinal))}";
+        }
+
+        return new(problem is null ? Healthy : "unhealthy", DateTimeOffset.UtcNow, Version, details);
     }
 
     public async Task<Answers.Status> ReadStatusAsync(CancellationToken cancellationToken)
@@ -73,7 +81,12 @@ internal sealed class NodeCalls(TableService service, ServiceModel model, NodeHe
                 + "See this node's log for the cause.";
         }
 
-        // The message names no source, because its reader may have no permission on tables.
+        // These messages name no table or source, because their reader may have no permission on tables.
+        if (service.Stuck is [var stuck, ..])
+        {
+            return $"The {stuck.Step} of a table keeps failing (cause: {stuck.Cause}). See this node's log for the table and the error.";
+        }
+
         return service.Sources.GetMetrics().Any(source => source.State is SourceState.Failing or SourceState.Stopped)
             ? "A Kafka source is failing or has stopped. See 'cairn sql source list'."
             : null;

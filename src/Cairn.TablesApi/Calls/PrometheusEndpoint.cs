@@ -30,7 +30,8 @@ internal sealed class PrometheusEndpoint(TableCalls calls)
 
         SourceSeries.Write(text, calls.Service.Sources.GetMetrics(), showsNames);
         (int, int)? nodes = isHealthy ? await calls.Health.CountNodesAsync() : null;
-        foreach ((MetricFamily family, double? value) in calls.Metrics.ReadGauges(calls.Service.Backlog, isHealthy, nodes))
+        int stuck = calls.Service.Stuck.DistinctBy(table => table.TableId).Count();
+        foreach ((MetricFamily family, double? value) in calls.Metrics.ReadGauges(calls.Service.Backlog, isHealthy, nodes, stuck))
         {
             text.Write(family, value);
         }

@@ -1,6 +1,6 @@
 using Cairn.Client.S3;
 using Cairn.Http.Hosting;
-using Cairn.Sql.Workers;
+using Cairn.Sql.Pool;
 using Cairn.Tables;
 using Microsoft.Extensions.Logging;
 

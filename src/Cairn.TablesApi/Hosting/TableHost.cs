@@ -87,12 +87,13 @@ public sealed class TableHost : IAsyncDisposable
             AllowPostgresTablesAsync = (subject, token) => RequireAsync(parts.Store, StoreFeature.PostgresTables, subject, token),
             AllowFullExactTablesAsync =
                 (subject, token) => RequireAsync(parts.Store, StoreFeature.FullExactTables, subject, token),
+            AllowPurgeAsync = (subject, token) => RequireAsync(parts.Store, StoreFeature.TablePurges, subject, token),
             Sources = parts.Sources is null ? null : parts.Sources with
             {
                 AllowAsync = token => RequireAsync(parts.Store, StoreFeature.KafkaSources, "Kafka sources", token),
             },
         });
-        service.Events.Folded += metrics.CountFold;
+        service.Events.Flushed += metrics.CountFlush;
         service.Events.Noted += sentence => Log.Noted(logger, sentence);
         service.Events.Warned += text => Log.Warned(logger, text);
         service.Events.Failed += (step, failure) =>

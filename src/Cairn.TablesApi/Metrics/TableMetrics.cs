@@ -99,7 +99,7 @@ internal sealed class TableMetrics
         _writeBytes.Add(sizeBytes, label);
     }
 
-    public void CountFold(FoldReport fold)
+    public void CountFlush(FlushReport fold)
     {
         string label = LabelOf(fold.Table, exists: true);
         _folds.Add(1, label, fold.Trigger, StatusOf(fold.IsSuccess));
@@ -127,13 +127,14 @@ internal sealed class TableMetrics
 
     /// <summary>The metrics that go up and down. A value that is not known now is null.</summary>
     public IEnumerable<(MetricFamily Family, double? Value)> ReadGauges(
-        LogBacklog backlog, bool isHealthy, (int All, int Running)? nodes) =>
+        LogBacklog backlog, bool isHealthy, (int All, int Running)? nodes, int stuckTables) =>
     [
         Gauge("cache_hit_rate", "Fraction of statements served from the result cache since startup.", HitRate),
         Gauge("pending_writes", "Rows that were received in write requests and are not acknowledged yet.", PendingRows),
         Gauge(
             "buffer_size", "Rows waiting to be flushed to Parquet by this node. They are already durable in the table logs.", backlog.Rows),
         Gauge("buffer_size_bytes", "Total size of the logs of all tables.", backlog.SizeBytes),
+        Gauge("stuck_tables", "Tables whose flush or maintenance keeps failing on this node.", stuckTables),
         Gauge("health_check_status", "1 if this node reports itself healthy, otherwise 0.", isHealthy ? 1 : 0),
         Gauge("cluster_nodes_total", "Nodes that have served these tables recently.", nodes?.All),
         Gauge("cluster_nodes_healthy", "Nodes currently serving these tables.", nodes?.Running),

@@ -65,7 +65,7 @@ internal static class RouteTable
         Plain("POST", "tables/{table}/compact", Operation.FoldTable, "Merges small files now.",
             call => call.Tables.Definitions.CompactAsync(call.Values[0], call.Caller, call.Cancellation)),
         Plain("POST", "tables/{table}/fold", Operation.FoldTable, "Flushes the log to Parquet now.",
-            call => call.Tables.Definitions.FoldAsync(call.Values[0], call.Caller, call.Cancellation)),
+            call => call.Tables.Definitions.FlushAsync(call.Values[0], call.Caller, call.Cancellation)),
         Plain("GET", "sources", Operation.ListSources, "Lists Kafka sources.", SourceRoutes.ListAsync),
         Plain("GET", "sources/{name}", Operation.GetSource, "Returns the state and the lag of a Kafka source.",
             call => call.Tables.Service.Sources.DescribeAsync(call.Values[0], call.Cancellation)),

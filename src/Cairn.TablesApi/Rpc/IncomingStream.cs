@@ -23,7 +23,7 @@ internal sealed class IncomingStream(RowCalls rows, Caller caller, Metadata trai
     /// <summary>The answer names this many refused records and counts the rest.</summary>
     private const int MaxErrors = 100;
 
-    /// <summary>A full log is waited for this often, which is the time of one fold by default.</summary>
+    /// <summary>A full log is waited for this often, which is the time of one flush by default.</summary>
     private const int MaxWaits = 60;
 
     private static readonly TimeSpan BusyPause = TimeSpan.FromSeconds(1);

@@ -118,7 +118,7 @@ internal sealed partial class BucketBackupFeature : Feature
         foreach (string key in FeatureRun.Keys.Where(key => isSuccess || saved[key].All(version => version.CanBeCopied)))
         {
             Assert.True(
-                saved[key].Count() == restored[key].Count() && saved[key].Zip(restored[key]).All(pair => IsCopy(pair.First, pair.Second)),
+                saved[key].Length == restored[key].Length && saved[key].Zip(restored[key]).All(pair => IsCopy(pair.First, pair.Second)),
                 $"The backup of {saved} has restored {restored}.");
         }
 

@@ -151,7 +151,7 @@ public sealed class TablesCopyTests(S3Server server, OldStore old) : IClassFixtu
         await BackUpAsync(DateTimeOffset.UtcNow.AddMinutes(-1), failures: 0);
         string[] saved = _memory.Keys(StoreKeys.Tables);
         await _tables.Writes.WriteAsync("newer", [new RowInput("1", null, "{\"n\":1}"u8.ToArray())], null, Token);
-        await _tables.FoldAsync("newer", Token);
+        await _tables.FlushAsync("newer", Token);
         await FlushRowAsync();
 
         await RestoreInPlaceAsync();
@@ -213,7 +213,7 @@ public sealed class TablesCopyTests(S3Server server, OldStore old) : IClassFixtu
     private async Task FlushRowAsync()
     {
         await _tables.Writes.WriteAsync("t", [new RowInput($"{++_rowCount}", null, "{\"n\":1}"u8.ToArray())], null, Token);
-        await _tables.FoldAsync("t", Token);
+        await _tables.FlushAsync("t", Token);
         await PublishAsync();
     }
 

@@ -12,7 +12,7 @@ public sealed class ChangeTests(SqlTables tables) : IClassFixture<SqlTables>
     public async Task Update_and_delete_change_the_rows_that_match_in_files_and_log()
     {
         await tables.WriteAsync("prices", "a 2024-01-01 {'n':1,'t':'x'}", "b 2024-01-01 {'n':2,'t':'where'}", "c 2024-01-02 {'n':3}");
-        await tables.Service.FoldAsync("prices", default);
+        await tables.Service.FlushAsync("prices", default);
         await tables.WriteAsync("prices", "d 2024-01-02 {'n':4}");
         Assert.Equal("{'count':2}", await tables.AskAsync("update prices p set n=-n * $1, t = 'a, where' -- c\n where p.n in (1, 4);", 10));
         Assert.Equal("{'count':1}", await tables.AskAsync("DELETE FROM prices WHERE n = (select max(n) from prices)"));
@@ -60,10 +60,10 @@ public sealed class ChangeTests(SqlTables tables) : IClassFixture<SqlTables>
     {
         await tables.Service.Definitions.CreateAsync("latest", new() { HasUniqueIds = true }, [], false, default);
         await tables.WriteAsync("latest", "a 2024-01-05 {'n':1}", "b - {'n':1}", "a 2024-01-01 {'n':2}");
-        await tables.AssertBeforeAndAfterFoldAsync("latest", "select id, n from latest order by id", "{'id':'a','n':2} {'id':'b','n':1}");
+        await tables.AssertBeforeAndAfterFlushAsync("latest", "select id, n from latest order by id", "{'id':'a','n':2} {'id':'b','n':1}");
         await tables.WriteAsync("latest", "a - {'n':3}");
         await tables.WriteAsync("latest", "a - {'n':4}");
-        await tables.AssertBeforeAndAfterFoldAsync("latest", "select id from latest where n < 4", "{'id':'b'}");
+        await tables.AssertBeforeAndAfterFlushAsync("latest", "select id from latest where n < 4", "{'id':'b'}");
         await tables.Service.Loads.LoadAsync(
             "latest", [], new RowInput[] { new("b", null, """{"n":9}"""u8.ToArray()) }.ToAsyncEnumerable(), default);
         Assert.Equal("{'n':4} {'n':9}", await tables.AskAsync("select n from latest order by id"));
@@ -75,7 +75,7 @@ public sealed class ChangeTests(SqlTables tables) : IClassFixture<SqlTables>
         for (int file = 0; file < 8; file++)
         {
             await tables.WriteAsync("small", $"a{file} 2024-01-01 {{'n':{file},'c{file}':true}}", $"b{file} 2024-01-01 {{'n':-1}}");
-            await tables.Service.FoldAsync("small", default);
+            await tables.Service.FlushAsync("small", default);
         }
 
         Assert.Equal("{'count':3}", await tables.AskAsync("delete from small where id in ('b2', 'a5', 'b5')"));

@@ -100,7 +100,7 @@ public sealed class ColumnTypeTests(SqlTables tables) : IClassFixture<SqlTables>
             "b - {'t':'25:00:00','n':[1.5],'d':[[]]}");
         Assert.Equal(1, Assert.Single(receipt.Misfits).Index);
         const string Expected = "{'t':'01:02:03.5','n':[1,null],'d':['2024-01-02']} {'t':null,'n':null,'d':null}";
-        await tables.AssertBeforeAndAfterFoldAsync("streamed", "SELECT t, n, d FROM streamed ORDER BY id", Expected);
+        await tables.AssertBeforeAndAfterFlushAsync("streamed", "SELECT t, n, d FROM streamed ORDER BY id", Expected);
         await tables.Service.Changes.UpdateAsync(
             "streamed", new("a", null, """{"other":1}"""u8.ToArray()), true, default);
         Assert.Equal(Expected, await tables.AskAsync("SELECT t, n, d FROM streamed ORDER BY id"));

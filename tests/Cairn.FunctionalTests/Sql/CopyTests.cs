@@ -1,4 +1,4 @@
-using Cairn.Sql.Worker;
+using Cairn.Sql.Execution;
 using DuckDB.NET.Data;
 using Xunit;
 

@@ -100,7 +100,7 @@ public sealed class DefinitionTests(SqlTables tables) : IClassFixture<SqlTables>
         WriteReceipt receipt = await tables.WriteAsync(
             table, $"{id} - {{'n':1}}", $"{invalidId} - {{'n':2}}", $"{id} - {{'n':null}}", $"{id} - {{'n':'text'}}", $"{id} - {{'m':1}}");
         Assert.Equal([1, 2, 3, 4], receipt.Refused.Select(row => row.Index));
-        await tables.AssertBeforeAndAfterFoldAsync(table, $"select id::text k, n from {table}", $"{{'k':'{id}','n':1}}");
+        await tables.AssertBeforeAndAfterFlushAsync(table, $"select id::text k, n from {table}", $"{{'k':'{id}','n':1}}");
         await tables.Service.Changes.UpdateAsync(table, new(id, null, """{"m":2}"""u8.ToArray()), true, default);
         Assert.Equal("1,2", await tables.ReadAsync($"select n, m from {table}"));
         Assert.Null(await tables.Service.Changes.FindAsync(table, invalidId, default));
@@ -109,7 +109,7 @@ public sealed class DefinitionTests(SqlTables tables) : IClassFixture<SqlTables>
         await tables.RefuseAsync($"update {table} set n = null");
         await tables.RunAsync($"alter table {table} alter n drop not null");
         await tables.WriteAsync(table, $"{id} - {{}}");
-        await tables.AssertBeforeAndAfterFoldAsync(table, $"select n from {table}", "{'n':null}");
+        await tables.AssertBeforeAndAfterFlushAsync(table, $"select n from {table}", "{'n':null}");
         Assert.Equal(1, await tables.Service.Changes.DeleteAsync(table, [id], default));
     }
 

@@ -63,7 +63,7 @@ public sealed class ExactRowTests(SqlTables tables) : IClassFixture<SqlTables>
         Assert.Equal(["5", "6"], receipt.Ids.OfType<string>());
 
         string row = await tables.AskAsync("SELECT * EXCLUDE (k) FROM typed WHERE k = 1");
-        await tables.AssertBeforeAndAfterFoldAsync(
+        await tables.AssertBeforeAndAfterFlushAsync(
             "typed", "SELECT * EXCLUDE (k) FROM typed", string.Join(' ', Enumerable.Repeat(row, 6)));
     }
 
@@ -167,7 +167,7 @@ public sealed class ExactRowTests(SqlTables tables) : IClassFixture<SqlTables>
         await tables.Service.Restores.RestoreAsync(
             new() { BackupFile = backup, Overwrites = restores, Patterns = [table] }, default);
         await tables.Bucket.PutAsync(key, delayed.Content, PutCondition.None, default);
-        await tables.AssertBeforeAndAfterFoldAsync(table, $"FROM {table} ORDER BY 1", expected);
+        await tables.AssertBeforeAndAfterFlushAsync(table, $"FROM {table} ORDER BY 1", expected);
     }
 
     [Fact]

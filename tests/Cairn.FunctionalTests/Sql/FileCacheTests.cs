@@ -92,7 +92,7 @@ public sealed class FileCacheTests(SqlTables tables) : IClassFixture<SqlTables>
             for (int n = 1; n <= 8; n++)
             {
                 await node.WriteAsync("small", $"{n} 2024-01-01T00:00:00Z {{'n':{n}}}");
-                await node.Service.FoldAsync("small", default);
+                await node.Service.FlushAsync("small", default);
             }
 
             await node.Service.CompactAsync("small", default);
@@ -114,7 +114,7 @@ public sealed class FileCacheTests(SqlTables tables) : IClassFixture<SqlTables>
         {
             string[] before = ListFiles();
             await tables.WriteAsync(table, $"{n} 2024-01-0{1 + (n / 8)}T00:00:00Z {{'n':{n}}}");
-            await tables.Service.FoldAsync(table, default);
+            await tables.Service.FlushAsync(table, default);
             lost = n / 8 == lostDay ? ListFiles().Except(before).Single() : lost;
         }
 

@@ -1,5 +1,5 @@
+using Cairn.Sql.Execution;
 using Cairn.Sql.Parquet;
-using Cairn.Sql.Worker;
 using Cairn.Tables.Storage;
 using DuckDB.NET.Data;
 using Xunit;

@@ -34,7 +34,7 @@ public sealed class ReadingTests(SqlTables tables) : IClassFixture<SqlTables>
         {
             await tables.WriteAsync(
                 "days", "a 2024-01-01T12:00Z {'v':'z'}", "b 2024-01-02T12:00Z {'v':'z'}", "c 2024-01-03T12:00Z {'v':'z'}");
-            await tables.Service.FoldAsync("days", default);
+            await tables.Service.FlushAsync("days", default);
         }
 
         Assert.Equal(files, (await tables.Service.Queries.EstimateAsync(new(sql, TableAccess.Full), default)).Files);
@@ -81,7 +81,7 @@ public sealed class ReadingTests(SqlTables tables) : IClassFixture<SqlTables>
         Assert.False((await tables.Service.Queries.QueryAsync(count, default)).IsCached);
         Assert.True((await tables.Service.Queries.QueryAsync(count, default)).IsCached);
         await tables.WriteAsync("counted", "b - {}");
-        await tables.AssertBeforeAndAfterFoldAsync("counted", count.Sql, "{'n':2}");
+        await tables.AssertBeforeAndAfterFlushAsync("counted", count.Sql, "{'n':2}");
         await tables.WriteAsync("counted", "c - {}");
         Assert.Equal("{'n':3}", await tables.AskAsync(count.Sql));
         Assert.NotEqual(await tables.AskAsync("select random() from counted"), await tables.AskAsync("select random() from counted"));

@@ -44,7 +44,7 @@ public sealed class SignedZeroTests(SqlTables tables) : IClassFixture<SqlTables>
         await tables.RunAsync($"CREATE TABLE {_table} (v DOUBLE) WITH (unique_id = {hasUniqueIds})");
         await tables.WriteAsync(
             _table, [.. Enumerable.Range(0, 40).Select(n => $"k{n} - {{'v':{(n % 4 == 0 ? "-" : "")}0.0}}")]);
-        await tables.AssertBeforeAndAfterFoldAsync(
+        await tables.AssertBeforeAndAfterFlushAsync(
             _table, $"SELECT count(*) n, count_if(signbit(v)) minus FROM {_table} WHERE v = 0", "{'n':40,'minus':10}");
     }
 

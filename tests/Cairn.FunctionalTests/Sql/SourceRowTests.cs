@@ -35,7 +35,7 @@ public sealed class SourceRowTests : IAsyncDisposable
             "c 2021-01-01 {'n':3}",
             "d 2024-01-01 {'timestamp':1705573800000,'payload':{'n':4}}");
 
-        await _tables.AssertBeforeAndAfterFoldAsync(
+        await _tables.AssertBeforeAndAfterFlushAsync(
             "t", "SELECT * FROM t ORDER BY id", await _tables.AskAsync("SELECT * FROM api ORDER BY id"));
     }
 
@@ -46,7 +46,7 @@ public sealed class SourceRowTests : IAsyncDisposable
         SqlDialect postgres = new() { IsPostgres = true, HasPostgresSemantics = true };
         await _tables.Service.Queries.QueryAsync(new(Create, TableAccess.Full) { Dialect = postgres }, default);
         await ConsumeAsync("{'price':'cheap'}");
-        await _tables.AssertBeforeAndAfterFoldAsync("t", "SELECT * FROM t", "");
+        await _tables.AssertBeforeAndAfterFlushAsync("t", "SELECT * FROM t", "");
         await ConsumeAsync("{'id':'a','price':2.5}", "{'color':'red'}", "{'payload':{'id':'b'}}");
 
         Assert.Equal("1,a,2.50 2,b,1.00", await _tables.ReadAsync("SELECT * FROM t ORDER BY n"));
@@ -95,8 +95,8 @@ public sealed class SourceRowTests : IAsyncDisposable
         Assert.StartsWith(
             "gone,The message is a tombstone",
             await _tables.ReadAsync("SELECT message_key, reason FROM t_rejected WHERE message IS NULL"));
-        await _tables.AssertBeforeAndAfterFoldAsync("t", "SELECT * FROM t", "");
-        await _tables.Service.FoldAsync("t_rejected", default);
+        await _tables.AssertBeforeAndAfterFlushAsync("t", "SELECT * FROM t", "");
+        await _tables.Service.FlushAsync("t_rejected", default);
     }
 
     [Fact]
@@ -132,7 +132,7 @@ public sealed class SourceRowTests : IAsyncDisposable
         }
 
         SourceStatus status = await ConsumeAsync();
-        await _tables.Service.FoldAsync("t", default);
+        await _tables.Service.FlushAsync("t", default);
         Assert.InRange(status.Rows, Count / 10, Count / 2);
         Assert.Equal(
             $"{status.Rows},{Count - status.Rows}",

@@ -4,8 +4,8 @@ using Cairn.Import.Samples;
 using Cairn.Primitives;
 using Cairn.Primitives.Scheduling;
 using Cairn.Sql.Engine;
-using Cairn.Sql.Worker;
-using Cairn.Sql.Workers;
+using Cairn.Sql.Execution;
+using Cairn.Sql.Pool;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
@@ -30,7 +30,7 @@ public sealed class SqlTables : IAsyncDisposable, IEntropy, IWorkScheduler
     {
     }
 
-    internal SqlTables(MemoryBucket bucket, Func<SqlEngineOptions, SqlEngineOptions> adjust)
+    internal SqlTables(MemoryBucket bucket, Func<SqlEngineOptions, SqlEngineOptions> adjust, TableOptions? tables = null)
     {
         Bucket = bucket;
         SqlEngineOptions options = new()
@@ -40,7 +40,7 @@ public sealed class SqlTables : IAsyncDisposable, IEntropy, IWorkScheduler
         };
         options = adjust(options);
         _engine = new SqlEngine(options, bucket, CsvDetection.DetectAsync);
-        Service = new TableService(new(bucket, _engine, new() { NodeId = "test" }, TimeProvider.System, this, this)
+        Service = new TableService(new(bucket, _engine, tables ?? new() { NodeId = "test" }, TimeProvider.System, this, this)
         {
             Memory = options.Budget,
             WriterBytes = _engine.WriterBytes,
@@ -109,10 +109,10 @@ public sealed class SqlTables : IAsyncDisposable, IEntropy, IWorkScheduler
     }
 
     /// <summary>Asserts an answer while the rows are in the log, and again when they are in files.</summary>
-    public async Task AssertBeforeAndAfterFoldAsync(string table, string sql, string expected)
+    public async Task AssertBeforeAndAfterFlushAsync(string table, string sql, string expected)
     {
         Assert.Equal(expected, await AskAsync(sql));
-        await Service.FoldAsync(table, default);
+        await Service.FlushAsync(table, default);
         Assert.Equal(expected, await AskAsync(sql));
     }
 

@@ -59,7 +59,7 @@ public sealed class StoredSampleTests
 
     private static async Task CheckAsync(SqlTables tables)
     {
-        await tables.AssertBeforeAndAfterFoldAsync("t", Select, All);
+        await tables.AssertBeforeAndAfterFlushAsync("t", Select, All);
         long first = (await tables.Service.Definitions.DescribeAsync("t", Cancellation)).Snapshots[0].Id;
         Assert.Equal("{'city':'Oslo'}", await tables.AskAsync($"SELECT city FROM t AT (VERSION => {first}) WHERE id = 'b'"));
 

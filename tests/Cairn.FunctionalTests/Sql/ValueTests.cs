@@ -17,7 +17,7 @@ public sealed class ValueTests(SqlTables tables) : IClassFixture<SqlTables>
             "chosen",
             "a 2024-01-18T10:30:00.25+01:00 {'N':1,'big':9007199254740993,'mixed':1.10,'Größe €':'é\\n','tags':{'k':[1,\n2]},'id':true}",
             "b 1969-12-31T23:59:59Z {'n':2.5,'big':1,'mixed':'x','huge':123456789012345678901234567890,'none':null}");
-        await tables.AssertBeforeAndAfterFoldAsync(
+        await tables.AssertBeforeAndAfterFlushAsync(
             "chosen",
             "select * exclude (tags), tags->>'$.k[1]' as tag from chosen order by id",
             "{'id':'a','timestamp':'2024-01-18T09:30:00.25Z','n':1,'big':9007199254740993,'mixed':'1.10','größe__':'é\\n','id_2':true,"
@@ -45,7 +45,7 @@ public sealed class ValueTests(SqlTables tables) : IClassFixture<SqlTables>
         await tables.Service.Definitions.CreateAsync(table, new(), [new("v", type)], false, default);
         WriteReceipt receipt = await tables.WriteAsync(table, $"a - {{'v':{given}}}", $"b - {{'v':{misfit}}}");
         Assert.Equal(1, Assert.Single(receipt.Misfits).Index);
-        await tables.AssertBeforeAndAfterFoldAsync(
+        await tables.AssertBeforeAndAfterFlushAsync(
             table,
             $"select v, _rest from {table} order by id",
             $"{{'v':{read},'_rest':null}} {{'v':null,'_rest':'{{\\'v\\':{misfit.Replace("'", "\\'", StringComparison.Ordinal)}}}'}}");
@@ -58,14 +58,14 @@ public sealed class ValueTests(SqlTables tables) : IClassFixture<SqlTables>
         WriteReceipt receipt = await tables.WriteAsync(
             "strict", "a - {'v':'x'}", "b - {'t':['\\ud800']}", "c - [1]", "d - {'v':1} 2", "e - {'v':1,'t':'\\u0000'}", "f\t - {}");
         Assert.Equal([0, 1, 2, 3, 5], receipt.Refused.Select(problem => problem.Index));
-        await tables.AssertBeforeAndAfterFoldAsync("strict", "select id, t from strict", "{'id':'e','t':'\\u0000'}");
+        await tables.AssertBeforeAndAfterFlushAsync("strict", "select id, t from strict", "{'id':'e','t':'\\u0000'}");
     }
 
     [Fact]
     public async Task Odd_keys_and_long_numbers_in_objects_are_kept()
     {
         await tables.WriteAsync("odd", "a - {'ΟΔΟΣ':1,'οδος':2,'__duckdb_field_id':3,'o':{ 'k \\' ':[0.12345678901234567890123] }}");
-        await tables.AssertBeforeAndAfterFoldAsync(
+        await tables.AssertBeforeAndAfterFlushAsync(
             "odd",
             "select * exclude (id, timestamp) from odd",
             "{'οδοσ':1,'οδος':2,'__duckdb_field_id_2':3,'o':'{\\'k \\\\\\' \\':[0.12345678901234567890123]}'}");
@@ -77,7 +77,7 @@ public sealed class ValueTests(SqlTables tables) : IClassFixture<SqlTables>
         string[] rows = [.. Enumerable.Range(0, TableLimits.BatchRows).Select(row => $"r 2024-01-01 {{'c{row % 1005}':'v'}}")];
         await tables.WriteAsync("widest", rows);
         await tables.WriteAsync("widest", rows[..10]);
-        await tables.Service.FoldAsync("widest", default);
+        await tables.Service.FlushAsync("widest", default);
         Assert.Equal("{'n':11,'r':63}", await tables.AskAsync("select count(c0) n, count(_rest) r from widest"));
         Assert.Equal(2, (await tables.Service.Definitions.DescribeAsync("widest", default)).Statistics.Files);
     }
@@ -91,7 +91,7 @@ public sealed class ValueTests(SqlTables tables) : IClassFixture<SqlTables>
             "changing", [new("widen", "a", "long"), new("drop", "b"), new("rename", "a", NewName: "b"), new("add", "a", "string")],
                 default);
         await tables.WriteAsync("changing", "two 2024-01-01 {'b':5000000000,'a':'new'}");
-        await tables.AssertBeforeAndAfterFoldAsync(
+        await tables.AssertBeforeAndAfterFlushAsync(
             "changing", "select b, a from changing order by b", "{'b':1,'a':null} {'b':5000000000,'a':'new'}");
         SnapshotDescription first = (await tables.Service.Definitions.DescribeAsync("changing", default)).Snapshots[0];
         Assert.Equal(
@@ -105,7 +105,7 @@ public sealed class ValueTests(SqlTables tables) : IClassFixture<SqlTables>
     public async Task Parameters_are_values_and_never_sql()
     {
         await tables.WriteAsync("asked", "a 2024-01-01T10:00:00Z {'n':1}", "b 2024-01-02T10:00:00Z {'n':2}");
-        await tables.Service.FoldAsync("asked", default);
+        await tables.Service.FlushAsync("asked", default);
         Assert.Equal(
             "{'id':'b','said':''; --','none':null,'half':0.5}",
             await tables.AskAsync(

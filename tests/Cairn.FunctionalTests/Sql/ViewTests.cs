@@ -13,7 +13,7 @@ public sealed class ViewTests(SqlTables tables) : IClassFixture<SqlTables>
         await tables.RunAsync("create view high as from readings where n > 1 -- note", "create view total (s) as select sum(n) from high");
         Assert.Equal("{'s':2}", await tables.AskAsync("from total"));
         await tables.WriteAsync("readings", "c 2024-01-02 {'n':3,'added':true}");
-        await tables.AssertBeforeAndAfterFoldAsync("readings", "from total", "{'s':5}");
+        await tables.AssertBeforeAndAfterFlushAsync("readings", "from total", "{'s':5}");
         Assert.Equal("c,2024-01-02T00:00:00Z,3", await tables.ReadAsync("from high where id = 'c'"));
         await tables.RunAsync("create or replace view high as from readings where id = 'c'");
         Assert.Equal("{'s':3}", await tables.AskAsync("from total"));

@@ -29,6 +29,20 @@ public sealed class WorkerMemoryTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Files_whose_rows_outgrow_the_share_are_compacted()
+    {
+        await _tables.RunAsync("CREATE TABLE lines (line VARCHAR)");
+        for (int file = 0; file < 16; file++)
+        {
+            await _tables.RunAsync(
+                $"INSERT INTO lines (timestamp, line) SELECT to_timestamp(n), n || repeat('x', 1000) || {file} FROM range(8000) r(n)");
+        }
+
+        Assert.Equal(16, await _tables.Service.CompactAsync("lines", default));
+        Assert.Equal("128000", await _tables.ReadAsync("SELECT count(*) FROM lines WHERE length(line) > 1000"));
+    }
+
+    [Fact]
     public async Task A_statement_that_finds_no_memory_is_refused_as_busy()
     {
         using (_budget.Queries.TryReserve(1))
@@ -77,7 +91,7 @@ public sealed class WorkerMemoryTests : IAsyncDisposable
         await using SqlTables mixed = new(
             _tables.Bucket, options => options with { Budget = _budget, Folder = _folder.FullName, MemoryBytes = 64 << 20 });
         await mixed.WriteAsync("rows", "a - {'n':1}");
-        await mixed.AssertBeforeAndAfterFoldAsync("rows", "select n from rows", "{'n':1}");
+        await mixed.AssertBeforeAndAfterFlushAsync("rows", "select n from rows", "{'n':1}");
         Assert.Single(Directory.GetDirectories("/proc"), IsWorker);
     }
 
@@ -88,7 +102,7 @@ public sealed class WorkerMemoryTests : IAsyncDisposable
         await _tables.WriteAsync("wide", Row(150));
         TableException refused = await Assert.ThrowsAsync<TableException>(() => _tables.WriteAsync("wide", Row(400)));
         Assert.Contains("more memory", refused.Message, StringComparison.Ordinal);
-        await _tables.AssertBeforeAndAfterFoldAsync("wide", "select count(*) n from wide", "{'n':1}");
+        await _tables.AssertBeforeAndAfterFlushAsync("wide", "select count(*) n from wide", "{'n':1}");
     }
 
     public async ValueTask DisposeAsync()

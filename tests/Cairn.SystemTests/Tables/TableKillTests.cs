@@ -44,7 +44,7 @@ public sealed class TableKillTests
             RepeatAsync(1, 40, WriteOnceAsync), RepeatAsync(2, 40, WriteOnceAsync),
             RepeatAsync(3, 40, Producer("a")), RepeatAsync(4, 40, Producer("b")),
             RepeatAsync(5, 150, AskAsync), RepeatAsync(6, 150, AskAsync),
-            RepeatAsync(7, 400, FoldAsync), RepeatAsync(8, 400, FoldAsync), RepeatAsync(9, 400, CompactAsync),
+            RepeatAsync(7, 400, FlushAsync), RepeatAsync(8, 400, FlushAsync), RepeatAsync(9, 400, CompactAsync),
         ];
         try
         {
@@ -177,7 +177,7 @@ public sealed class TableKillTests
         return shown.Sum(RowsOf);
     }
 
-    private async Task FoldAsync(TableClient client) =>
+    private async Task FlushAsync(TableClient client) =>
         Interlocked.Add(ref _folds, await client.TryPostAsync("tables/t/fold") is null ? 0 : 1);
 
     private async Task CompactAsync(TableClient client) => Interlocked.Add(ref _compactions, Math.Sign(await client.TryCompactAsync("t")));

@@ -106,7 +106,8 @@ public sealed class ReferencePageTests
         TableMetrics metrics = new();
         foreach ((MetricFamily family, IReadOnlyList<string> labels) in metrics.All.Select(series => (series.Family, series.Labels))
             .Concat(SourceSeries.Families.Select(family => (family, (IReadOnlyList<string>)[SourceSeries.Label])))
-            .Concat(metrics.ReadGauges(new LogBacklog(0, 0, 0, 0), true, null).Select(gauge => (gauge.Family, (IReadOnlyList<string>)[]))))
+            .Concat(metrics.ReadGauges(new LogBacklog(0, 0, 0, 0), true, null, 0)
+                .Select(gauge => (gauge.Family, (IReadOnlyList<string>)[]))))
         {
             page.Append(null, $"| `{family.Name}` | {family.Kind} | {Code(labels)} | {family.Help} |\n");
         }

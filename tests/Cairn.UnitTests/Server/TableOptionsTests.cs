@@ -94,7 +94,7 @@ public sealed class TableOptionsTests : IDisposable
         Assert.Equal(
             [(ApiKey.NameOf("production,key-1"), TableRight.Manage), (ApiKey.NameOf("board:secret-of-board"), TableRight.Read)],
             model.Keys.Select(key => (key.Name, key.Right)));
-        Assert.Equal((15, 30), (model.Tables.FoldInterval.TotalSeconds, model.Tables.BackupInterval!.Value.TotalMinutes));
+        Assert.Equal((15, 30), (model.Tables.FlushInterval.TotalSeconds, model.Tables.BackupInterval!.Value.TotalMinutes));
         Assert.Equal(2L << 30, model.Engine.MemoryBytes);
         Assert.Equal("buffer.sise is not known and has no effect; did you mean buffer.size?", Assert.Single(model.Ignored));
         Assert.Contains("Redis", Assert.Single(model.Notes));

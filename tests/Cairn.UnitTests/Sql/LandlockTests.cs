@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Cairn.Sql.Worker;
+using Cairn.Sql.Execution;
 using Xunit;
 
 namespace Cairn.UnitTests.Sql;

@@ -1,4 +1,4 @@
-using Cairn.Sql.Worker;
+using Cairn.Sql.Execution;
 using Xunit;
 
 namespace Cairn.UnitTests.Sql;

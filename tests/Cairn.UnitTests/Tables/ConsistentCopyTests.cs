@@ -27,7 +27,7 @@ public sealed class ConsistentCopyTests
         for (int flush = 0; flush < flushes; flush++)
         {
             await WriteAsync(tables, "later");
-            await tables.FoldAsync("t", Token);
+            await tables.FlushAsync("t", Token);
         }
     });
 
@@ -46,7 +46,7 @@ public sealed class ConsistentCopyTests
             (MemoryBucket source, MemoryBucket copy) = (new(TimeProvider.System), new(TimeProvider.System));
             await using TableService tables = new(PartsOf(source));
             await WriteAsync(tables, "flushed");
-            await tables.FoldAsync("t", Token);
+            await tables.FlushAsync("t", Token);
             await WriteAsync(tables, "logged");
 
             steps = 0;

@@ -3,7 +3,7 @@ using Cairn.Import.Samples;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
-using Cairn.Tables.Sources;
+using Cairn.Tables.ObjectQueries;
 using Cairn.Tables.Storage;
 using Xunit;
 

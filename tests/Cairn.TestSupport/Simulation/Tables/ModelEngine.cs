@@ -47,9 +47,7 @@ internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEng
     public async Task<IReadOnlyList<DataFile>> WriteAsync(WriteJob job, CancellationToken cancellationToken)
     {
         JsonNode[] rows = [.. (await ReadAsync(job.Rows)).Select(row => row.Values)];
-        HashSet<string> ids = [.. rows.Select(IdOf)];
-        List<DataFile> files = await WriteDeletesAsync(
-            job.Target, (await ReadAsync(job.Rows with { Files = job.Replaced, Log = [] })).Where(row => ids.Contains(IdOf(row.Values))));
+        List<DataFile> files = [];
         foreach (var day in rows.GroupBy(row => TimeText.ToDay(TimeText.FromMicroseconds((long)row["timestamp"]!)!.Value)))
         {
             files.Add(await PutAsync(job.Target, [.. day]) with { Day = day.Key, Partition = job.Target.Partition });
@@ -58,13 +56,58 @@ internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEng
         return files;
     }
 
+    public async Task<IReadOnlyList<DataFile>> DeleteAsync(DeleteJob job, CancellationToken cancellationToken)
+    {
+        List<(DataFile? File, int Position, JsonNode Values)> live = await ReadAsync(job.From);
+        if (job.Keys is not { } keys)
+        {
+            HashSet<(string, int)> kept = [.. live.Select(row => (row.File!.Path, row.Position))];
+            return await WriteDeletesAsync(
+                job.Target, (await ReadAsync(WithoutDeletes(job.From))).Where(row => !kept.Contains((row.File!.Path, row.Position))));
+        }
+
+        HashSet<string> ids = [.. (await ReadAsync(keys)).Select(row => IdOf(row.Values))];
+        return await WriteDeletesAsync(job.Target, live.Where(row => HasKey(job.From, row, ids) != job.IsInverted));
+    }
+
+    public async Task<Stream> ListKeysAsync(TableScan rows, CancellationToken cancellationToken)
+    {
+        List<KeyEntry> entries = [];
+        foreach ((int index, JsonNode[] read) in (await StoreCalls.MapAsync(rows.Files, scan => ReadAsync(scan.File))).Index())
+        {
+            entries.AddRange(read.Select((row, position) => new KeyEntry(KeyHash.Of(IdOf(row)), index, position)));
+        }
+
+        foreach ((int index, LogObject item) in rows.Log.Index())
+        {
+            item.ForEachRow(new RowShape(rows.Columns), line => entries.Add(new(KeyHash.Of(IdOf(JsonNode.Parse(line.Span)!)), index, 0)));
+        }
+
+        byte[] content = new byte[entries.Count * KeyEntry.SizeBytes];
+        foreach ((int index, KeyEntry entry) in entries.OrderBy(entry => entry.Hash).Index())
+        {
+            entry.Write(content.AsSpan(index * KeyEntry.SizeBytes));
+        }
+
+        return new MemoryStream(content);
+    }
+
+    public async Task<byte[]> ReadCachedAsync(
+        ListedObject stored, IReadOnlyList<ByteRange> ranges, long blockBytes, CancellationToken cancellationToken)
+    {
+        byte[] content = (await store.ReadAsync(stored.Key, cancellationToken) ?? throw new FileGoneException(stored.Key)).Content;
+        return [.. ranges.SelectMany(range => content[(int)range.Offset..(int)range.End])];
+    }
+
+    public Task<Stream> CreateScratchAsync() => Task.FromResult<Stream>(new MemoryStream());
+
     public Task<QueryShape> DescribeAsync(QueryJob job, CancellationToken cancellationToken) =>
         Task.FromResult(new QueryShape([.. job.Scans[0].Columns.Select(column => new ResultColumn(column.Name, column.Type))], []));
 
     public async Task<ChangeResult> ChangeAsync(ChangeJob job, CancellationToken cancellationToken)
     {
         IReadOnlyList<DataFile> files = job.Kind == ChangeKind.Insert
-            ? await WriteAsync(new WriteJob(job.Query.Scans[0], job.Target, []), cancellationToken)
+            ? await WriteAsync(new WriteJob(job.Query.Scans[0], job.Target), cancellationToken)
             : await WriteDeletesAsync(job.Target, await SelectAsync(job.Query));
         return new ChangeResult(files, files.Sum(file => file.Rows));
     }
@@ -76,6 +119,14 @@ internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEng
         throw new NotSupportedException("The model reads no Parquet.");
 
     private static string IdOf(JsonNode row) => (string)row["id"]!;
+
+    private static TableScan WithoutDeletes(TableScan scan) =>
+        scan with { Files = [.. scan.Files.Select(rows => rows with { Deletes = [] })] };
+
+    /// <summary>Trusts the positions from the index, as DuckDB does, so that a wrong one shows in the table.</summary>
+    private static bool HasKey(TableScan scan, (DataFile? File, int Position, JsonNode Values) row, HashSet<string> ids) =>
+        scan.Files.FirstOrDefault(rows => ReferenceEquals(rows.File, row.File))?.KeyRows?.Contains(row.Position)
+            ?? ids.Contains(IdOf(row.Values));
 
     private static byte[] Encode(IEnumerable<JsonNode> rows) =>
         Encoding.UTF8.GetBytes(string.Concat(rows.Select(r => r.ToJsonString() + "\n")));
@@ -102,8 +153,10 @@ internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEng
             scan.Files, async file => (file, await Task.WhenAll(file.Deletes.Prepend(file.File).Select(ReadAsync)))))
         {
             HashSet<int> deleted = [.. read.Skip(1).SelectMany(deletes => deletes).Select(position => (int)position)];
-            rows.AddRange(
-                read[0].Index().Where(row => !deleted.Contains(row.Index)).Select(row => ((DataFile?)file.File, row.Index, row.Item)));
+            rows.AddRange(read[0].Index()
+                .Where(row => !deleted.Contains(row.Index)
+                    && (file.Span is not var (first, last) || (row.Index >= first && row.Index <= last)))
+                .Select(row => ((DataFile?)file.File, row.Index, row.Item)));
         }
 
         foreach (LogObject item in scan.Log.OrderBy(item => item.Written))
@@ -111,7 +164,7 @@ internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEng
             item.ForEachRow(new RowShape(scan.Columns), line =>
             {
                 JsonNode values = JsonNode.Parse(line.Span)!;
-                rows.RemoveAll(row => scan.HasUniqueIds && IdOf(row.Values) == IdOf(values));
+                rows.RemoveAll(row => scan.HasUniqueIds && HasKey(scan, row, [IdOf(values)]));
                 rows.Add((null, 0, values));
             });
         }

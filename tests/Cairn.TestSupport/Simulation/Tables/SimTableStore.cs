@@ -55,8 +55,12 @@ internal sealed class SimTableStore(World world, MemoryBucket bucket, TableMutat
             : put;
     }
 
-    public Task UploadAsync(string key, Stream content, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("The model of the engine puts its files.");
+    public Task UploadAsync(string key, Stream content, CancellationToken cancellationToken)
+    {
+        byte[] bytes = new byte[content.Length];
+        content.ReadExactly(bytes);
+        return PutAsync(key, bytes, PutCondition.None, cancellationToken);
+    }
 
     public async Task<StorePage> ListAsync(string prefix, string after, CancellationToken cancellationToken)
     {

@@ -39,8 +39,8 @@ internal sealed class SourcesRun
         TableOptions options = new()
         {
             NodeId = "",
-            FoldRows = _random.Between(2, 40),
-            FoldInterval = TimeSpan.FromSeconds(_random.Between(1, 10)),
+            FlushRows = _random.Between(2, 40),
+            FlushInterval = TimeSpan.FromSeconds(_random.Between(1, 10)),
             MaintenanceInterval = TimeSpan.FromSeconds(20),
             BackupInterval = null,
         };
@@ -59,7 +59,7 @@ internal sealed class SourcesRun
         await Task.WhenAll(
             RepeatAsync(0.3, ProduceAsync),
             RepeatAsync(1, () => TablesRun.AttemptAsync(() => CheckAsync(_random.Pick(_nodes)))),
-            RepeatAsync(3, () => AttemptAsync(tables => tables.FoldAsync("t", default))),
+            RepeatAsync(3, () => AttemptAsync(tables => tables.FlushAsync("t", default))),
             RepeatAsync(_random.Pick([8, 60]), BackUpOrRestoreAsync),
             RepeatAsync(40, InterruptAsync),
             RepeatAsync(4, StrikeAsync));

@@ -36,10 +36,12 @@ internal sealed class TablesRun
         TableOptions options = new()
         {
             NodeId = "",
-            FoldRows = _random.Between(5, 60),
-            FoldInterval = TimeSpan.FromSeconds(_random.Between(1, 10)),
+            FlushRows = _random.Between(5, 60),
+            FlushInterval = TimeSpan.FromSeconds(_random.Between(1, 10)),
             MaintenanceInterval = TimeSpan.FromSeconds(4),
             BackupInterval = TimeSpan.FromSeconds(15),
+            UnindexedRows = 10,
+            UnindexedFiles = 2,
         };
         _nodes = [.. Enumerable.Range(1, 3).Select(number => new SimTableNode(world, _store, options with { NodeId = $"node{number}" }))];
     }
@@ -83,7 +85,7 @@ internal sealed class TablesRun
             RepeatAsync(1.5, () => ChangeAsync(() => AnyNode)),
             RepeatAsync(1.5, () => ChangeAsync(() => AnyNode)),
             RepeatAsync(0.6, () => AttemptAsync(() => _ledger.CheckAsync(AnyNode))),
-            RepeatAsync(3, () => AttemptAsync(() => AnyNode.RunAsync(tables => tables.FoldAsync("t", default)))),
+            RepeatAsync(3, () => AttemptAsync(() => AnyNode.RunAsync(tables => tables.FlushAsync("t", default)))),
             RepeatAsync(6, StrikeAsync));
         _store.FaultRate = 0;
         await AwaitFlushedAsync();

@@ -1,0 +1,170 @@
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Log;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Flushing;
+
+/// <summary>Turns log objects into Parquet files.</summary>
+/// <remarks>
+/// Steps: (1) read the table with its log; (2) commit new columns; (3) write the files; (4) commit them together with the number and
+/// the Kafka offset that each lane has reached, unless another flush has moved one of these lanes; (5) remove the objects.
+/// Failure: before (4) nothing has happened. After it, readers skip the objects, and the next flush removes them.
+/// </remarks>
+internal sealed class Flusher(TableCore core)
+{
+    private const int Rounds = 100;
+
+    private readonly IdleLanes _idle = new(core.Parts);
+    private readonly Replacements _replacements = new(core);
+
+    /// <summary>Returns once every row that was acknowledged before the call is in a file.</summary>
+    public async Task<TableState> FlushAllAsync(TableName name, CancellationToken cancellationToken)
+    {
+        if (core.Drafts is { } drafts)
+        {
+            return await drafts.FlushAsync(core.Names, name, cancellationToken);
+        }
+
+        TableView view = await core.Log.ReadAsync(name, cancellationToken);
+        TableState state = view.State;
+        for (int round = 0; view.Unfolded.Any(entry => entry.Number > state.Folded.GetValueOrDefault(entry.Lane)); round++)
+        {
+            if (round == Rounds)
+            {
+                throw new TableException(
+                    TableError.Busy, $"Too many concurrent changes to the table {name}. Try again.");
+            }
+
+            if (await FlushAsync(state.Id, "request", cancellationToken) is not { } folded || !folded.IsCalled(name))
+            {
+                // The caller must not write to a table that has lost the name during the flush.
+                return await FlushAllAsync(name, cancellationToken);
+            }
+
+            state = folded;
+        }
+
+        return state;
+    }
+
+    /// <summary>Folds once, which may leave rows in the log.</summary>
+    /// <returns>A recent state of the table; null if it is dropped or has no root.</returns>
+    public Task<TableState?> FlushAsync(string id, string trigger, CancellationToken cancellationToken) => TableCore.PlanAsync(async () =>
+    {
+        long began = core.Time.GetTimestamp();
+        if (await ChooseAsync(id, cancellationToken) is not var (view, chosen, maxHorizon)) // (1)
+        {
+            return null;
+        }
+
+        await core.Log.Leftovers.RemoveAsync(view.State.Outline, view.Leftovers, cancellationToken);
+        if (chosen.Count == 0)
+        {
+            await core.Log.RemoveAsync(view.Folded, cancellationToken);
+            return view.State;
+        }
+
+        LogObject[] rows = [.. chosen.Select(item => item.Rows).Where(item => item.Header.Rows > 0)];
+        FlushReport report = new($"{view.State.Name}", trigger, rows.Sum(item => (long)item.Header.Rows), 0, TimeSpan.Zero, false);
+        try
+        {
+            TableState state = await core.EnsureColumnsAsync(view.State, rows, cancellationToken); // (2)
+            SnapshotFiles older = state.Settings.HasUniqueIds ? await core.ReadFilesAsync(state, cancellationToken) : SnapshotFiles.None;
+            IReadOnlyList<DataFile> files = await WriteAsync(state, rows, older.Scans, isFlush: true, cancellationToken); // (3)
+            LogEntry[] entries = [.. chosen.Select(item => item.Entry)];
+            FileChange change = FileChange.Of(files) with { IsFlush = true };
+            TableCore.Rebase? rebase = state.Settings.HasUniqueIds ? _replacements.RebaseAsync : null;
+            if (await core.CommitFilesAsync(state, change, Begin, rebase, cancellationToken) is not { } folded) // (4)
+            {
+                return view.State;
+            }
+
+            core.Stuck.NoteSuccess(id, StuckTables.Flush);
+            core.Events.OnFlushed(report with
+            {
+                SizeBytes = files.Sum(file => file.SizeBytes),
+                Duration = core.Time.GetElapsedTime(began),
+                IsSuccess = true,
+            });
+            await core.Log.RemoveAsync(view.Folded.Concat(entries), cancellationToken); // (5)
+            return folded;
+
+            MetadataEdit? Begin(TableState newest) => Advance(view, newest, chosen, maxHorizon);
+        }
+        catch (TableException)
+        {
+            core.Events.OnFlushed(report with { Duration = core.Time.GetElapsedTime(began) });
+            throw;
+        }
+    });
+
+    /// <summary>Writes rows as files of a table that has their columns, and deletes for the rows with their ids in other files.</summary>
+    public async Task<IReadOnlyList<DataFile>> WriteAsync(
+        TableState state, IReadOnlyList<LogObject> rows, IReadOnlyList<ScanFile> replaced, bool isFlush,
+        CancellationToken cancellationToken)
+    {
+        if (rows.Count == 0)
+        {
+            return [];
+        }
+
+        TableScan scan = new(
+            state.Id, state.Metadata.Columns, [], [.. rows.Select(item => item.NamedAsIn(state.Metadata))], state.Settings.HasUniqueIds);
+        IReadOnlyList<DataFile> written =
+            await core.Parts.Engine.WriteAsync(new WriteJob(scan, state.Target with { MovesRows = isFlush }), cancellationToken);
+        return [.. written, .. await _replacements.DeleteAsync(state, written, replaced, cancellationToken)];
+    }
+
+    private async Task<(TableView View, List<(LogEntry Entry, LogObject Rows)> Chosen, long MaxHorizon)?> ChooseAsync(
+        string id, CancellationToken cancellationToken)
+    {
+        TableView? view = await core.Log.FindAsync(id, cancellationToken);
+        long cut = long.MaxValue;
+        if (view is { State.Settings.HasUniqueIds: true, Unfolded.Count: > 0 })
+        {
+            // A listing can miss a row and meet a later one with its id. Folded second, the older row would win. A second listing
+            // has all rows that were acknowledged before any row of the first was written.
+            cut = (await core.Log.LoadAsync(view.Unfolded, cancellationToken)).Max(item => item.Written);
+            view = await core.Log.FindAsync(id, cancellationToken);
+        }
+
+        if (view is not { State.Dropped: null })
+        {
+            return null;
+        }
+
+        List<LogObject> objects = await core.Log.LoadAsync(view.Unfolded, cancellationToken);
+        List<(LogEntry Entry, LogObject Rows)> chosen = FlushPlan.Choose(view, objects, cut, core.Parts);
+        return (view, chosen, LogLeftovers.FindMaxHorizon(objects.Except(chosen.Select(item => item.Rows))));
+    }
+
+    /// <returns>Null: another flush has taken some of these objects, or a restore has replaced the table.</returns>
+    private MetadataEdit? Advance(TableView view, TableState newest, List<(LogEntry Entry, LogObject Rows)> chosen, long maxHorizon)
+    {
+        LogEntry[] entries = [.. chosen.Select(item => item.Entry)];
+        if (newest.HasUndone(view.State)
+            || entries.Any(entry => newest.Folded.GetValueOrDefault(entry.Lane) != view.State.Folded.GetValueOrDefault(entry.Lane)))
+        {
+            return null;
+        }
+
+        Dictionary<string, long> forgotten = _idle.ChooseForgotten(newest, view.Listed, maxHorizon);
+        Dictionary<string, long> folded = new(newest.Folded.Where(lane => !forgotten.ContainsKey(lane.Key)));
+        foreach (LogEntry entry in entries)
+        {
+            ReplayLanes.OpenGap(folded, entry, core.Parts.NewId);
+            folded[entry.Lane] = entry.Number;
+        }
+
+        ReplayLanes.KeepTogether(newest.Folded, folded);
+        MetadataEdit edit = core.Roots.Edit(newest).SetProperty(TableProperties.Folded, JsonText.EncodeText(folded));
+        ProducerLimit.Record(edit, newest, folded);
+        LogLeftovers.RaiseHorizon(edit, newest, forgotten.Values);
+        return TableOffsets.Set(edit, newest, chosen
+            .Where(item => item.Rows.Header.Offset is not null)
+            .Select(item => (item.Entry.Lane, item.Rows.Header.Offset!)));
+    }
+}

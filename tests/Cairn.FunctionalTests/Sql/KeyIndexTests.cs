@@ -1,0 +1,111 @@
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Storage;
+using Cairn.TestSupport.Simulation.Tables;
+using Xunit;
+
+namespace Cairn.FunctionalTests.Sql;
+
+/// <summary>The key index makes work cheaper, and changes no answer even if it is outdated, damaged or missing.</summary>
+public sealed class KeyIndexTests : IAsyncDisposable
+{
+    private static readonly TableOptions Eager = new() { NodeId = "test", UnindexedRows = 8, UnindexedFiles = 2 };
+
+    private readonly SqlTables _tables = new(new MemoryBucket(TimeProvider.System), options => options, Eager);
+
+    [Theory]
+    [InlineData(1, "VARCHAR", "ключ'")]
+    [InlineData(2, "BIGINT", "-1")]
+    public async Task A_keyed_table_agrees_with_a_dictionary(int seed, string type, string prefix)
+    {
+        Random random = new(seed);
+        SortedDictionary<string, int> expected = new(StringComparer.Ordinal);
+        await _tables.RunAsync($"CREATE TABLE t (id {type} PRIMARY KEY, timestamp TIMESTAMPTZ, n INTEGER)");
+        int indexedSteps = 0;
+        for (int step = 0; step < 45; step++)
+        {
+            string[] keys = [.. Enumerable.Range(0, 12).Select(_ => $"{prefix}{random.Next(80)}")];
+            await _tables.WriteAsync("t", [.. keys.Select(key => $"{key} 2030-01-0{random.Next(1, 4)}T00:00:00Z {{'n':{step}}}")]);
+            Array.ForEach(keys, key => expected[key] = step);
+            await DisturbAsync(random, expected);
+            indexedSteps += _tables.Bucket.Keys(StoreKeys.Keys).Length > 0 ? 1 : 0;
+
+            Assert.Equal(
+                string.Join(' ', expected.Select(row => $"{row.Key},{row.Value}")),
+                await _tables.ReadAsync("SELECT id, n FROM t ORDER BY id::VARCHAR"));
+            string sought = $"{prefix}{random.Next(80)}";
+            Assert.Equal(
+                expected.TryGetValue(sought, out int value) ? $"{value}" : "",
+                await _tables.ReadAsync($"SELECT n FROM t WHERE id = {SqlText.Text(sought)}"));
+        }
+
+        Assert.InRange(indexedSteps, 20, 45);
+    }
+
+    [Fact]
+    public async Task A_flush_reads_no_file_that_the_index_rules_out()
+    {
+        await CreateIndexedAsync();
+        await using SqlTables node = new(_tables.Bucket, options => options, Eager);
+        await DeleteDataFilesAsync();
+        await node.WriteAsync("t", "new 2030-01-01T00:00:00Z {'n':1}");
+        await node.Service.FlushAsync("t", default);
+        Assert.Equal("1", await node.ReadAsync("SELECT n FROM t WHERE id = 'new'"));
+    }
+
+    [Fact]
+    public async Task A_damaged_index_is_not_trusted_and_is_built_again()
+    {
+        await CreateIndexedAsync();
+        string run = Assert.Single(_tables.Bucket.Keys(StoreKeys.Keys));
+        byte[] intact = (await _tables.Bucket.ReadAsync(run, default))!.Content;
+        foreach (int offset in Enumerable.Range(0, 6).Select(part => (part * intact.Length / 6) + 9))
+        {
+            byte[] damaged = [.. intact];
+            damaged[offset] ^= 1;
+            await _tables.Bucket.PutAsync(run, damaged, PutCondition.None, default);
+            await using SqlTables node = new(_tables.Bucket, options => options, Eager);
+            await node.WriteAsync("t", [.. Enumerable.Range(0, 300).Select(n => $"k{n} 2030-01-01T00:00:00Z {{'n':{offset}}}")]);
+            Assert.Equal($"300,{offset}", await node.ReadAsync("SELECT count(*), min(n) FROM t"));
+        }
+
+        await using SqlTables owner = new(_tables.Bucket, options => options, Eager);
+        await owner.Service.FlushAsync("t", default);
+        await owner.Service.CompactAsync("t", default);
+        Assert.DoesNotContain(run, _tables.Bucket.Keys(StoreKeys.Keys));
+        Assert.Equal("300", await owner.ReadAsync("SELECT count(*) FROM t"));
+    }
+
+    public ValueTask DisposeAsync() => _tables.DisposeAsync();
+
+    private async Task CreateIndexedAsync()
+    {
+        await _tables.RunAsync(
+            "CREATE TABLE t (id VARCHAR PRIMARY KEY, timestamp TIMESTAMPTZ, n INTEGER)",
+            "INSERT INTO t SELECT 'k' || n, to_timestamp(n % 3 * 86400), n FROM range(300) r(n)");
+        await _tables.Service.CompactAsync("t", default);
+    }
+
+    private Task DeleteDataFilesAsync() => _tables.Bucket.DeleteAllAsync(
+        _tables.Bucket.Keys("tables/").Where(key => key.EndsWith(".parquet", StringComparison.Ordinal)), default);
+
+    private async Task DisturbAsync(Random random, SortedDictionary<string, int> expected)
+    {
+        int choice = random.Next(10);
+        await (choice < 7 ? _tables.Service.FlushAsync("t", default) : Task.CompletedTask);
+        if (choice < 3)
+        {
+            await _tables.Service.CompactAsync("t", default);
+        }
+        else if (choice == 3)
+        {
+            string key = expected.Keys.ElementAt(random.Next(expected.Count));
+            await _tables.RunAsync($"DELETE FROM t WHERE id = {SqlText.Text(key)}");
+            expected.Remove(key);
+        }
+        else if (choice == 4 && random.Next(3) == 0)
+        {
+            await _tables.Bucket.DeleteAllAsync(_tables.Bucket.Keys(StoreKeys.Keys).Take(1), default);
+        }
+    }
+}
