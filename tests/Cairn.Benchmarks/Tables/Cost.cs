@@ -18,7 +18,7 @@ internal readonly record struct Cost(double ElapsedMs, double ProcessorMs)
         TablesArea.Report("  CPU time", "ms", [.. pairs.Select(pair => (pair.Ours.ProcessorMs, pair.Limit.ProcessorMs))]);
     }
 
-    private static async Task<Cost> MeasureAsync(Func<TimeSpan> readProcessorTime, Func<Task> work)
+    public static async Task<Cost> MeasureAsync(Func<TimeSpan> readProcessorTime, Func<Task> work)
     {
         TimeSpan before = readProcessorTime();
         double elapsed = await TablesArea.TimeAsync(work);

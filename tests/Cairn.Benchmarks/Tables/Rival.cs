@@ -40,7 +40,7 @@ internal sealed class Rival(Process process, string folder, string ending) : IAs
         string[] command = ["unshare", "--map-root-user", "--net", "node", "--input-type=module", "-e", ClickHouseScript, folder];
         return await new Rival(Start(command, ClickHouseFolder), folder, "").LoadAsync(
         [
-            "SET session_timezone = 'UTC', schema_inference_make_columns_nullable = 0",
+            "SET session_timezone = 'UTC', schema_inference_make_columns_nullable = 0, max_partitions_per_insert_block = 0",
             $"CREATE VIEW files AS SELECT * FROM file('{files}/*.parquet')",
             "CREATE TABLE events ENGINE = MergeTree PARTITION BY toDate(timestamp) ORDER BY timestamp AS SELECT * FROM files",
             "OPTIMIZE TABLE events FINAL",
@@ -87,6 +87,9 @@ internal sealed class Rival(Process process, string folder, string ending) : IAs
 
         return rows;
     }
+
+    /// <summary>The CPU time is complete only for ClickHouse, which runs in one process.</summary>
+    public Task<Cost> MeasureAsync(string sql) => Cost.MeasureAsync(() => process.TotalProcessorTime, () => CountAsync(sql));
 
     public async ValueTask DisposeAsync()
     {

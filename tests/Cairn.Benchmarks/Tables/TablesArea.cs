@@ -9,16 +9,16 @@ internal sealed class TablesArea(string folder, EventRows duck)
 {
     public const int DayRows = 1_000_000;
 
-    private const int FoldRows = 100_000;
+    private const int FlushRows = 100_000;
 
     private string Lines => Path.Combine(folder, "rows.json");
 
     private string Packed => Path.Combine(folder, "limit.parquet");
 
     /// <param name="args">
-    /// Any of queries, lookup, load, import, rows, kafka, folds and many (default: all), and a number: the millions
-    /// of rows to query (default: 20), or the minutes of many (default: 6). With clickhouse or postgresql the queries
-    /// run there too, and with --against PROGRAM the lookups also run in another build.
+    /// Any of queries, lookup, load, import, rows, kafka, events, folds and many (default: all), and a number: the millions
+    /// of rows to query (default: 20, or 10 for events), or the minutes of many (default: 6). With clickhouse or postgresql the
+    /// queries run there too, and with --against PROGRAM the lookups also run in another build.
     /// </param>
     public static int Run(string[] args)
     {
@@ -33,7 +33,8 @@ internal sealed class TablesArea(string folder, EventRows duck)
             ("lookup", node => new IdLookups(folder, duck, other).MeasureAsync(node, given ?? 20)),
             ("import", new ParquetImports(folder, duck).MeasureAsync),
             ("kafka", node => new KafkaRows(node).MeasureAsync(duck, area.Lines)),
-            ("folds", area.FoldAsync), ("many", node => WriteManyAsync(node, given ?? 6)),
+            ("events", node => new LiveEvents(folder, duck, (given ?? 10) * DayRows, args).MeasureAsync(node)),
+            ("folds", area.FlushAsync), ("many", node => WriteManyAsync(node, given ?? 6)),
         ];
         try
         {
@@ -149,9 +150,9 @@ internal sealed class TablesArea(string folder, EventRows duck)
         await new QueryRows(folder, duck, rivals).MeasureAsync(node);
     }
 
-    private async Task FoldAsync(TablesNode node)
+    private async Task FlushAsync(TablesNode node)
     {
-        duck.Write(Lines, 0, FoldRows);
+        duck.Write(Lines, 0, FlushRows);
         string[] batches = [.. File.ReadLines(Lines).Select(EventRows.ToRecord)
             .Chunk(10_000).Select(rows => string.Join(',', rows))];
         List<(double, double)> folds = [], compactions = [];
@@ -176,7 +177,7 @@ internal sealed class TablesArea(string folder, EventRows duck)
                 await TimeAsync(() => duck.Copy(eight, Packed + ".all"))));
         }
 
-        Report($"fold of {FoldRows:N0} rows", "ms", folds);
+        Report($"fold of {FlushRows:N0} rows", "ms", folds);
         Report("compaction of 8 such files", "ms", compactions);
     }
 }
