@@ -2,6 +2,7 @@
 
 import json
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, time
 from decimal import Decimal
@@ -202,4 +203,32 @@ def check_workers(peers: Peers) -> None:
     assert peers.trino.run(busy + "WHERE physical_input_bytes > 0)") == [[2]]
 
 
-CHECKS = [check_names, check_version_1, check_equality_deletes, check_compaction, check_transforms, check_workers]
+def check_keyed_stream(peers: Peers) -> None:
+    """Flushes replace rows through the key index while compactions run, and a purge follows. The table is large enough for an index."""
+    size = 140_000
+    peers.execute("CREATE TABLE keyed (id VARCHAR PRIMARY KEY, timestamp TIMESTAMPTZ, n BIGINT)")
+    peers.execute(f"INSERT INTO keyed SELECT i::VARCHAR, to_timestamp(i % 3 * 86400), 0 FROM range({size}) t(i)")
+    expected = {str(key): 0 for key in range(size)}
+
+    def compare() -> None:
+        rows = peers.catalog.load_table("default.keyed").scan(selected_fields=("id", "n")).to_arrow()
+        assert sorted(zip(rows["id"].to_pylist(), rows["n"].to_pylist(), strict=True)) == sorted(expected.items())
+        totals = [len(expected), len(expected), sum(expected.values())]
+        sql = "SELECT count(*) AS a, count(DISTINCT id) AS b, CAST(sum(n) AS BIGINT) AS c FROM {}keyed"
+        assert peers.trino.run(sql.format("cairn.default.")) == [totals] == [list(peers.query(sql.format(""))[0].values())]
+
+    with ThreadPoolExecutor() as pool:
+        for step in range(1, 25):
+            keys = [str((step * 7 + row * 1_499) % (size + 9_000)) for row in range(100)]
+            records = [{"id": key, "timestamp": f"1970-01-0{1 + int(key) % 4}T00:00:00Z", "payload": {"n": step}} for key in keys]
+            compaction = pool.submit(peers.post, "tables/keyed/compact", {})
+            peers.post("data/batch", {"table": "keyed", "records": records})
+            peers.post("tables/keyed/fold", {})
+            compaction.result()
+            expected |= dict.fromkeys(keys, step)
+    compare()
+    peers.execute("ALTER TABLE keyed PURGE")
+    compare()
+
+
+CHECKS = [check_names, check_version_1, check_equality_deletes, check_compaction, check_transforms, check_workers, check_keyed_stream]
