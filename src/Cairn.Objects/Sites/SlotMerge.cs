@@ -381,7 +381,6 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
             : await reader.ReadAsync(_name, range, cancellationToken);
     }
 
-    // (2) An entry that is there already is written again, so that it does not expire just when it is needed.
     /// <summary>A loser that its site has logged and cannot read stays only in that log, so that it does not hold up the winner.</summary>
     private async ValueTask TryLogAsync(SharedWrite write, ConflictReason reason, CancellationToken cancellationToken)
     {
@@ -396,6 +395,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
         }
     }
 
+    // (2) An entry that is there already is written again, so that it does not expire just when it is needed.
     private async ValueTask LogAsync(SharedWrite write, ConflictReason reason, CancellationToken cancellationToken)
     {
         RegisterKey register = await records.RegisterOfAsync(SiteRecords.ConflictPrefix, _name, cancellationToken);

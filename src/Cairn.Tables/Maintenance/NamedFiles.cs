@@ -28,12 +28,9 @@ internal static class NamedFiles
         return named;
     }
 
-    /// <summary>Returns those of a table's listed files that a later state of it does not need.</summary>
-    public static async Task<List<ListedObject>> FindOthersAsync(
-        TableCore core, TableState state, List<ListedObject> listed, CancellationToken cancellationToken)
+    /// <summary>Returns those of a table's listed files that are not among the named files of a later state.</summary>
+    public static List<ListedObject> FindOthers(List<ListedObject> listed, HashSet<string> named)
     {
-        HashSet<string> named = await ListAsync(core, state, cancellationToken);
-
         // Some S3 clients collapse slashes or decode escapes, so a file's key can differ from its path in a manifest.
         HashSet<string> unlisted = [.. named.Except(listed.Select(item => item.Key)).Select(key => Path.GetFileName(key))];
         return listed.FindAll(item => !named.Contains(item.Key) && !unlisted.Contains(Path.GetFileName(item.Key)));

@@ -42,7 +42,7 @@ internal sealed class OrphanSweep(TableCore core)
             return 0;
         }
 
-        HashSet<string> orphans = [.. (await NamedFiles.FindOthersAsync(core, state, listed, cancellationToken))
+        HashSet<string> orphans = [.. NamedFiles.FindOthers(listed, await NamedFiles.ListAsync(core, state, cancellationToken))
             .Where(item =>
                 core.Time.GetExpiryTime() - item.Modified > LeastAge && Path.GetExtension(item.Key) is ".parquet" or ".avro" or ".json")
             .Select(item => item.Key)];

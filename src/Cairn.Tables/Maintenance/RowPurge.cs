@@ -110,8 +110,9 @@ internal sealed class RowPurge(TableCore core, Flusher flusher)
         }
 
         // Another engine can put any path into the metadata, so only files from the table's own listings are deleted.
-        former.ExceptWith(await NamedFiles.ListAsync(core, Demand(expired, fenced), cancellationToken));
-        IEnumerable<string> unneeded = (await NamedFiles.FindOthersAsync(core, expired, listed, cancellationToken))
+        HashSet<string> needed = await NamedFiles.ListAsync(core, Demand(expired, fenced), cancellationToken);
+        former.ExceptWith(needed);
+        IEnumerable<string> unneeded = NamedFiles.FindOthers(listed, needed)
             .Concat((await TableFiles.ListOwnedAsync(core.Store, expired, cancellationToken)).Where(item => former.Contains(item.Key)))
             .Select(item => item.Key).Distinct().Where(key => Path.GetFileName(key) != TableFiles.OwnerFile);
         foreach (string[] some in unneeded.Chunk(DeletesPerCheck))
