@@ -192,7 +192,8 @@ public sealed class LostVersions
         bool mayReturn = version.OtherSite is not null;
         if (!reverts && version.Key is { } key && found.Kind != LossKind.Unparsable && Replicas is not null)
         {
-            await Replicas.RememberRemovalAsync(new SlotName(version.Bucket, key, line.Slot), found.Value!, mayReturn, cancellationToken);
+            SlotName name = new(version.Bucket, key, line.Slot);
+            mayReturn |= await Replicas.RememberLossAsync(name, found.Value!, sparesCopies: mayReturn, cancellationToken);
         }
 
         string? failure = await ReplaceAsync(line, found.Value!, DraftOf(line.Slot, kept.Value), cancellationToken);

@@ -386,21 +386,28 @@ public sealed class ReplicaCatalog
         return isGone;
     }
 
-    /// <summary>Tells the other sites, if there are any, that a null version and all that it replaced are about to be removed.</summary>
+    /// <summary>Tells the other sites, if there are any, that a lost null version and all that it replaced are given up.</summary>
+    /// <remarks>The writes that have lost a conflict against it stay, because no client has replaced them.</remarks>
     /// <param name="name">The version.</param>
     /// <param name="value">Its record.</param>
     /// <param name="sparesCopies">Whether only what it replaced is removed at the other sites.</param>
     /// <param name="cancellationToken">The removal may be recorded.</param>
-    internal async ValueTask RememberRemovalAsync(
+    /// <returns>Whether a loser of a conflict may now take its place.</returns>
+    internal async ValueTask<bool> RememberLossAsync(
         SlotName name, RegisterValue value, bool sparesCopies, CancellationToken cancellationToken)
     {
-        if (name.Slot.IsNull && View is not null && (await _records.FindAsync(cancellationToken)).Demand() is { } site
-            && site.Shares(name.Bucket))
+        if (!name.Slot.IsNull || View is null || (await _records.FindAsync(cancellationToken)).Demand() is not { } site
+            || !site.Shares(name.Bucket))
         {
-            SlotState removal = ObjectWrites.RemovalOf(site.Id, name, value);
-            removal = sparesCopies ? removal with { Vector = removal.Vector.Without(value.Birth) } : removal;
-            new ObjectResult<bool>(await _records.KeepRemovalAsync(removal, cancellationToken), true).Demand();
+            return false;
         }
+
+        Ballot[] losers =
+            [.. VersionRecordCodec.DecodeFields(value.Body.Span).Lineage.Hidden.Select(id => id.Birth).Where(birth => birth != value.Birth)];
+        SlotState removal = ObjectWrites.RemovalOf(site.Id, name, value);
+        SiteVector removed = losers.Concat(sparesCopies ? [value.Birth] : []).Aggregate(removal.Vector, (all, one) => all.Without(one));
+        new ObjectResult<bool>(await _records.KeepRemovalAsync(removal with { Vector = removed }, cancellationToken), true).Demand();
+        return losers.Length > 0;
     }
 
     private SlotMerge CreateMerge(MergeRequest request) =>

@@ -88,6 +88,31 @@ public sealed class UnreadableValueTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    public void Giving_up_the_winner_of_a_conflict_keeps_the_loser(bool isForced) => Run(async (all, a, b) =>
+    {
+        all.CutAll();
+        await PutAsync(all, b, Bucket, 10);
+        byte[]? loser = await SimFederation.ReadAsync(b, Bucket, "key");
+        await all.World.DelayAsync(TimeSpan.FromSeconds(1));
+        await PutAsync(all, a, Bucket, 300_000);
+        string id = await LoseAsync(all, a);
+        all.Network.Faults.Clear();
+        await all.World.DelayAsync(TimeSpan.FromSeconds(20));
+        if (isForced)
+        {
+            all.CutAll();
+        }
+
+        Assert.Null(await a.CallAsync(async store => await store.Lost.GiveUpAsync(id, isForced, default)));
+        all.Network.Faults.Clear();
+        await all.SettleAsync();
+        Assert.All(
+            await Task.WhenAll(all.Sites.Select(site => SimFederation.ReadAsync(site, Bucket, "key"))), read => Assert.Equal(loser, read));
+    });
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
     public void Version_given_up_by_force_returns_from_another_site_but_not_its_predecessor(bool isSent) => Run(async (all, a, b) =>
     {
         await PutAsync(all, a, Bucket, 10);

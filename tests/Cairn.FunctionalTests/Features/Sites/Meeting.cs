@@ -64,6 +64,7 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
                     isKnown || await IsLoggedAsync(_sites[site], loser),
                     $"{_sites[site]}: {loser} is neither a version nor in a conflict log.");
                 _sites[site].SiteChanges.HiddenLosers.UnionWith(isKnown ? [] : [loser.Listed]);
+                Array.ForEach(_sites, one => one.SiteChanges.Losers.Add(loser.Listed));
             }
         }
 

@@ -24,8 +24,11 @@ internal sealed class SiteChanges
     /// <summary>The versions whose locks have ever changed here. A restored site may not know of that.</summary>
     public HashSet<S3ListedVersion> EverRelocked { get; } = [];
 
-    /// <summary>The null versions that have lost a conflict here without reaching the other site.</summary>
+    /// <summary>The null versions that have lost a conflict here without reaching the other site, or against a lost version.</summary>
     public HashSet<S3ListedVersion> HiddenLosers { get; } = [];
+
+    /// <summary>The null versions that have lost a conflict at either site. They may return if their winner is given up.</summary>
+    public HashSet<S3ListedVersion> Losers { get; } = [];
 
     /// <summary>The versions that were written here since the last meeting.</summary>
     public HashSet<S3ListedVersion> Written { get; } = [];
@@ -55,7 +58,17 @@ internal sealed class SiteChanges
 
         Deleted.UnionWith(removed);
         Written.UnionWith(added);
-        HiddenLosers.RemoveWhere(loser => Array.Exists(removed, gone => (gone.Key, gone.Id) == (loser.Key, loser.Id)));
+        bool IsWinnerGone(S3ListedVersion loser) => difference.Removed.Any(gone => (gone.Key, gone.Listed.Id) == (loser.Key, loser.Id));
+        if (origin == ChangeOrigin.Loss)
+        {
+            HiddenLosers.UnionWith(Losers.Where(IsWinnerGone));
+        }
+        else
+        {
+            HiddenLosers.RemoveWhere(IsWinnerGone);
+            Losers.RemoveWhere(IsWinnerGone);
+        }
+
         foreach (SeenVersion amended in difference.Amended)
         {
             SeenVersion old = difference.Before.Find(amended)!;
