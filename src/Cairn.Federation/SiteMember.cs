@@ -3,6 +3,7 @@ using Cairn.Cluster.Transport;
 namespace Cairn.Federation;
 
 /// <summary>What a site says of itself.</summary>
+/// <remarks>Compare members by their IDs. Two readings of one entry are not equal, because each has its own list of addresses.</remarks>
 /// <param name="Id">Drawn when its store became a site.</param>
 /// <param name="Name">What people call it.</param>
 /// <param name="Addresses">Where other sites reach it.</param>

@@ -242,7 +242,9 @@ internal sealed class RunningSite : IAsyncDisposable
         }
 
         // Other sites pass on what they have of a removed one, so its rows are of no use.
-        foreach (SiteMember gone in Members.Last.Known.Except(Members.Last.OthersOf(Context.Id)).Where(one => !_cleared.Contains(one.Id)))
+        Roster roster = Members.Last;
+        bool IsGone(SiteMember member) => roster.IsOut(member.Id) || roster.IsOut(Context.Id);
+        foreach (SiteMember gone in roster.Known.Where(member => IsGone(member) && !_cleared.Contains(member.Id)))
         {
             IReadOnlyList<QueuedVersion> rows =
                 (await Context.Replicas.Queue.ListAsync(gone.Id, null, WalkCursor.Start, 100, stopping)).Rows;

@@ -24,6 +24,9 @@ internal sealed class LifecycleFeature : Feature
         string actions = (expiresCurrent ? $"<Expiration><Days>{Days}</Days></Expiration>" : "")
             + (expiresOlder ? $"<NoncurrentVersionExpiration><NoncurrentDays>{Days}</NoncurrentDays></NoncurrentVersionExpiration>" : "");
         Run.Log($"{store}: expire '{prefix}' {actions}");
+
+        // A restored site adopts the other site's settings, so rules whose removal it had not sent yet are back, with their old date.
+        await DeleteRulesAsync(store);
         await store.SetAsync(
             "lifecycle",
             $"<LifecycleConfiguration><Rule><Status>Enabled</Status><Filter><Prefix>{prefix}</Prefix></Filter>{actions}</Rule>"
@@ -35,7 +38,7 @@ internal sealed class LifecycleFeature : Feature
         await store.Node.Parts.Store.Jobs.ApplyLifecycleAsync(midnight, default);
 
         // A site of the previous release would apply the rules whenever it likes.
-        Assert.Null(await store.TrySendAsync(new S3Request(HttpMethod.Delete, FeatureRun.Bucket).With("lifecycle", "")));
+        await DeleteRulesAsync(store);
 
         BucketView before = store.View;
         SeenVersion[] owed = Array.FindAll(before.Versions, store.Outbox.Owes);
@@ -59,4 +62,7 @@ internal sealed class LifecycleFeature : Feature
 
         bool Matches(string key) => key.StartsWith(prefix, StringComparison.Ordinal);
     }
+
+    private static async Task DeleteRulesAsync(ModelStore store) =>
+        Assert.Null(await store.TrySendAsync(new S3Request(HttpMethod.Delete, FeatureRun.Bucket).With("lifecycle", "")));
 }

@@ -194,7 +194,10 @@ internal sealed class QueueReader(RunningSite running, TransferLines lines, Func
     private void End(string bucket, Round round, bool isEmpty)
     {
         round.Failures += round.HasFailed ? 1 : 0;
-        TimeSpan rest = round.Failures == 0 ? Pause : running.Work.PauseAfter(round.Failures) + (round.Listing * IdleShare * IdleShare);
+
+        // A single page is cheap even if it was slow, so one stall of the drives must not delay a short queue by a minute.
+        TimeSpan listing = round.Cursor == WalkCursor.Start ? TimeSpan.Zero : round.Listing;
+        TimeSpan rest = round.Failures == 0 ? Pause : running.Work.PauseAfter(round.Failures) + (listing * IdleShare * IdleShare);
         (round.Ended, round.Rest) = (_site.Time.GetTimestamp(), rest < LongestPause ? rest : LongestPause);
         (round.HasFailed, round.Listing) = (false, TimeSpan.Zero);
         if (isEmpty)

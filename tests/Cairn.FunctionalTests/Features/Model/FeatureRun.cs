@@ -76,7 +76,13 @@ internal sealed class FeatureRun : IAsyncDisposable
 
     public void Log(string line) => _history.Enqueue($"{Step,3} {line}");
 
-    public string Describe() => string.Join('\n', [.. _history, "The last warnings:", .. NodeLog.Warnings.TakeLast(MaxShownWarnings)]);
+    /// <summary>Every look at a lost version causes a warning, and those would displace all others.</summary>
+    public string Describe() => string.Join('\n', (string[])
+    [
+        .. _history,
+        "The last warnings:",
+        .. NodeLog.Warnings.Where(text => !text.Contains("could not read the data", StringComparison.Ordinal)).TakeLast(MaxShownWarnings),
+    ]);
 
     public async Task RunAsync()
     {
