@@ -54,6 +54,12 @@ internal sealed class TargetBucket(SourceBucket original, S3Client client, Serve
         {
             return null;
         }
+        catch (S3Exception refusal) when (refusal is { Status: HttpStatusCode.BadRequest, IsTransient: false })
+        {
+            // A client has encrypted this version with SSE-C, so it is no copy. The response to a HEAD has no body that would say so.
+            Dictionary<string, string> none = [];
+            return new TargetVersion(key, id, default, "", new(new VersionDetails(none, none)), Mark: null);
+        }
 
         Dictionary<string, string> tags = headers.GetValueOrDefault(VersionProperties.Tagging, "")
             .Split('&', StringSplitOptions.RemoveEmptyEntries).Select(tag => tag.Split('='))

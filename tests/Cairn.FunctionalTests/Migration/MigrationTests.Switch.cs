@@ -3,10 +3,12 @@ using System.Xml.Linq;
 using Cairn.Client.Admin;
 using Cairn.Client.Copying;
 using Cairn.Client.S3;
+using Cairn.FunctionalTests.Features;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.Migration;
 using Cairn.Migration.Runs;
 using Cairn.Migration.Servers;
+using Cairn.S3.Settings;
 using Microsoft.AspNetCore.Http;
 using Xunit;
 
@@ -33,6 +35,22 @@ public sealed partial class MigrationTests
 
     private IEnumerable<string> Changes =>
         _findings.Where(finding => finding.Kind == FindingKind.Change).Select(finding => finding.Item);
+
+    [Fact]
+    public async Task Objects_that_a_client_has_encrypted_in_the_target_are_kept_and_stop_no_other()
+    {
+        RawS3 client = new(await server.StartAsync(new S3Options { AcceptsPlainCustomerKeys = true }), server.Signer);
+        (string, string)[] key = [.. CustomerKeysFeature.Headers.Select(header => (header.Key, header.Value))];
+        await FillAsync("both", "source");
+        await PutAsync(Target, "", "");
+        Assert.Equal(200, (await client.PutAsync($"/{_bucket}/both", "client", key)).Status);
+        Assert.Equal(200, (await client.PutAsync($"/{_bucket}/client", "client", key)).Status);
+
+        Assert.Equal(1, (await MigrateAsync(AfterSwitch)).CopiedVersions);
+        Assert.Equal(["both"], Problems);
+        Assert.Contains(_findings, finding => finding.Message.StartsWith("Cairn has different data", StringComparison.Ordinal));
+        Assert.Equal("client", (await client.SendAsync(new RawRequest("GET", $"/{_bucket}/both") { Headers = key })).Text);
+    }
 
     [Theory]
     [InlineData("write", "cleaned")]

@@ -82,17 +82,15 @@ public sealed class NewerCopyTests
     {
         await using ReplicatedPair pair = await StartAsync(isVersioned: true);
         await PutAsync(pair.Source, "changed", "monday");
+        await PutAsync(pair.Source, "same", "monday");
         await pair.Source.Client.DeleteObjectAsync(Bucket, "changed", Token);
-        await BackUpAndRestoreAsync(pair, async () =>
-        {
-            await ConnectAsync(pair.Source, pair.Target, "");
-            await PutAsync(pair.Source, "changed", "tuesday");
-            await WaitForAsync(pair.Target, "changed=tuesday");
-        });
+        await BackUpAndRestoreAsync(pair, () => PutAsync(pair.Target, "changed", "tuesday"));
 
         await ConnectAsync(pair.Source, pair.Target, Existing);
-        await pair.WaitForStatusAsync("failing changed");
-        Assert.Equal("changed=tuesday", await ReadAsync(pair.Target));
+        await Waiting.UntilAsync(async () =>
+            await pair.Target.Client.DescribeObjectAsync(Bucket, "same", Token) is null ? "The bucket is not listed." : null);
+        await pair.WaitForStatusAsync("ok");
+        Assert.Equal("changed=tuesday same=monday", await ReadAsync(pair.Target));
     }
 
     [Fact]
