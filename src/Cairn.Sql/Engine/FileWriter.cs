@@ -52,21 +52,21 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     /// <summary>The plan of a rewrite. If this is null, the writer measures the rows.</summary>
     public RewritePlan? Plan { get; set; }
 
-    public async Task<IReadOnlyList<DataFile>> WriteAsync(WriteJob job, FileLease files, CancellationToken cancellationToken)
+    public Task<IReadOnlyList<DataFile>> WriteAsync(WriteJob job, FileLease files, CancellationToken cancellationToken)
     {
         ChoosePartition(job.Rows.Columns);
-        await (job.Upload is { } piece
-            ? WriteUploadAsync(piece, job.Rows.Columns, cancellationToken)
-            : WriteScanAsync(job, files, cancellationToken));
-        return await FinishAsync(cancellationToken);
+        return FinishOrTidyAsync(
+            job.Upload is { } piece
+                ? WriteUploadAsync(piece, job.Rows.Columns, cancellationToken)
+                : WriteScanAsync(job, files, cancellationToken),
+            cancellationToken);
     }
 
     public async Task<IReadOnlyList<DataFile>> DeleteAsync(DeleteJob job, FileLease files, CancellationToken cancellationToken)
     {
         ChoosePartition(job.From.Columns);
         await MakeTableAsync(Hits, PositionSql.SelectChosen(job, files), cancellationToken);
-        await WriteDeletesAsync(job.From.Files, cancellationToken);
-        return await FinishAsync(cancellationToken);
+        return await FinishOrTidyAsync(WriteDeletesAsync(job.From.Files, cancellationToken), cancellationToken);
     }
 
     public async Task<ChangeResult> ChangeAsync(ChangeJob job, CancellationToken cancellationToken)
@@ -181,8 +181,7 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
 
         if (job.Kind != ChangeKind.Insert)
         {
-            TableScan table = job.Query.Scans.Where((_, index) => job.Query.Statement.Tables[index].IsTarget).First();
-            await WriteDeletesAsync(table.Files, cancellationToken);
+            await WriteDeletesAsync(job.Query.TargetScan.Files, cancellationToken);
         }
 
         string count = (await worker.ReadTextAsync($"SELECT count(*) FROM {Hits}", cancellationToken))[0];
@@ -201,11 +200,7 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
                 "Several source rows would change the same row of the table. Nothing was changed; remove the duplicates from the source.");
         }
 
-        if (job.ChecksUniqueIds
-            && await worker.ReadTextAsync(KeyChecks.SelectDuplicate(job, Hits, kept), cancellationToken) is [var key])
-        {
-            throw KeyChecks.Duplicate(job, key);
-        }
+        await (job.ChecksUniqueIds ? KeyChecks.DemandUniqueAsync(worker, job, Hits, kept, cancellationToken) : Task.CompletedTask);
     }
 
     private async Task MakeTableAsync(string name, string select, CancellationToken cancellationToken)
@@ -342,6 +337,22 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
 
         cache.Adopt(file, worker.OutputPath);
         _written.Add(file);
+    }
+
+    /// <summary>Background work is repeated until it succeeds, so a failed attempt must not leave its files to the orphan sweep.</summary>
+    private async Task<IReadOnlyList<DataFile>> FinishOrTidyAsync(Task writing, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await writing;
+        }
+        catch (Exception failure) when (failure is not (OperationCanceledException or TableException { Error: TableError.Unavailable }))
+        {
+            await FileCache.ForEachAsync(_written, (file, stop) => store.DeleteAsync(file.Key, stop), cancellationToken);
+            throw;
+        }
+
+        return await FinishAsync(cancellationToken);
     }
 
     private async Task<IReadOnlyList<DataFile>> FinishAsync(CancellationToken cancellationToken)

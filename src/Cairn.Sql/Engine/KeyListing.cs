@@ -4,6 +4,7 @@ using Cairn.Sql.Pool;
 using Cairn.Sql.Scans;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Schemas;
 
 namespace Cairn.Sql.Engine;
 
@@ -19,10 +20,8 @@ internal static class KeyListing
                 + $"FROM ({LogSql.Write(worker.InputPath, scan, scan.Log.Select((item, index) => (item, index)))})"
             : $"SELECT {hash}, {ScanSql.File} AS file, {ScanSql.Position} AS position "
                 + $"FROM ({ScanSql.Select(scan, files, null, hasPositions: true)})";
-        string select = "SELECT ('0x' || hash[1:16])::UBIGINT, ('0x' || hash[17:24])::UINTEGER, file::INTEGER, position::INTEGER "
-            + $"FROM ({rows}) ORDER BY 1, 2, 3, 4";
         await worker.OpenAsync(files, cancellationToken);
-        QueryOutput output = await worker.ReadResultAsync(new(WorkerAction.ListKeys, select), cancellationToken);
+        QueryOutput output = await ListAsync(worker, rows, cancellationToken);
         File.Delete(worker.InputPath);
 
         // An index that lacked a row would let a key be stored twice.
@@ -35,5 +34,22 @@ internal static class KeyListing
         }
 
         return output.Content;
+    }
+
+    /// <summary>Lists the keys of rows that the worker holds, without their places.</summary>
+    public static Task<QueryOutput> RunAsync(
+        WorkerProcess worker, IReadOnlyList<Column> columns, string rows, CancellationToken cancellationToken)
+    {
+        string stored = SqlText.List(KeyColumns.Of(columns)
+            .Select(column => $"{SqlText.Name(column.Name)}::{SqlText.Type(column.Type)} AS {SqlText.Name(column.Name)}"));
+        string hashed = $"SELECT {KeyHash.Select(columns)} AS hash, 0 AS file, 0 AS position FROM (SELECT {stored} FROM {rows})";
+        return ListAsync(worker, hashed, cancellationToken);
+    }
+
+    private static Task<QueryOutput> ListAsync(WorkerProcess worker, string rows, CancellationToken cancellationToken)
+    {
+        string select = "SELECT ('0x' || hash[1:16])::UBIGINT, ('0x' || hash[17:24])::UINTEGER, file::INTEGER, position::INTEGER "
+            + $"FROM ({rows}) ORDER BY 1, 2, 3, 4";
+        return worker.ReadResultAsync(new(WorkerAction.ListKeys, select), cancellationToken);
     }
 }

@@ -172,12 +172,12 @@ internal sealed class QueryRunner(FileCache cache, ObjectViews objects, WorkerPo
         }
     }
 
-    private async Task<QueryJob> PruneIdsAsync(QueryJob job, FileLease files, CancellationToken stop)
+    private static async Task<QueryJob> PruneIdsAsync(QueryJob job, FileLease files, CancellationToken stop)
     {
         List<TableScan> scans = [];
         foreach (TableScan scan in job.Scans)
         {
-            scans.Add(await new IdPruning(cache, files).PruneAsync(scan, stop));
+            scans.Add(await new IdPruning(files).PruneAsync(scan, stop));
         }
 
         return job with { Scans = scans };

@@ -18,8 +18,10 @@ public static class WorkerProgram
     /// <summary>Holds logs and rows on their way to files. No namespace can begin with an underscore.</summary>
     internal const string OwnSchema = "_cairn";
 
-    /// <summary>The only setting that can change after a worker has started. No caller can run SET.</summary>
+    /// <summary>Only this setting and the next can change after a worker has started. No caller can run SET.</summary>
     internal const string OptimizerSetting = "disabled_optimizers";
+
+    internal const string FooterSetting = "parquet_metadata_cache";
 
     internal const string InputName = "input.json";
     internal const string OutputName = "output";
@@ -60,14 +62,14 @@ public static class WorkerProgram
             SET autoinstall_known_extensions = false; SET autoload_known_extensions = false; SET allow_community_extensions = false;
             SET memory_limit = '{limits.StatementBytes}B'; SET temp_directory = {SqlText.Text(Path.Combine(folder, "spill"))};
             SET max_temp_directory_size = '{limits.SpillBytes}B'; SET TimeZone = 'UTC'; SET errors_as_json = true;
-            SET parquet_metadata_cache = true; SET enable_external_file_cache = false; SET enable_progress_bar = false;
+            SET {FooterSetting} = true; SET enable_external_file_cache = false; SET enable_progress_bar = false;
             CREATE SCHEMA {OwnSchema}; CREATE SCHEMA "{TableName.DefaultNamespace}"; USE memory."{TableName.DefaultNamespace}";
             CREATE MACRO current_database() AS '{TableName.CatalogName}'; CREATE MACRO current_catalog() AS '{TableName.CatalogName}';
             {ArrayBounds}
             CREATE TYPE jsonb AS JSON; CREATE TYPE name AS VARCHAR;
             ATTACH ':memory:' AS {SqlText.Name(TableReference.TargetCatalog)};
             SET allowed_directories = [{SqlText.Text(cache + "/")}, {SqlText.Text(folder + "/")}];
-            SET {OptimizerSetting} = '{OptimizerRules.AlwaysDisabled}'; SET allowed_configs = ['{OptimizerSetting}'];
+            SET {OptimizerSetting} = '{OptimizerRules.AlwaysDisabled}'; SET allowed_configs = ['{OptimizerSetting}', '{FooterSetting}'];
             SET enable_external_access = false; SET lock_configuration = true
             """)) is { ErrorKind: not null } failed)
         {

@@ -62,13 +62,16 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
             {
                 await need.File.FetchAsync(need.Columns, need.Span, stop);
                 Count(need);
-                MakeRoom(need.File, need.File.LocalBytes);
+                MakeRoom(need.File, need.File.LocalBytes, Interlocked.Read(ref leased));
             },
             cancellationToken);
     }
 
     /// <summary>Notes that a file grows, and evicts others if the cache or its file system is full.</summary>
-    public void MakeRoom(CachedFile file, long addedBytes)
+    /// <param name="file">The file.</param>
+    /// <param name="addedBytes">By how much it grows.</param>
+    /// <param name="statementBytes">All that its statement has fetched. Only a large statement is stopped for lack of space.</param>
+    public void MakeRoom(CachedFile file, long addedBytes, long statementBytes)
     {
         Touch(file);
 
@@ -77,6 +80,10 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
         {
             Interlocked.Exchange(ref _unmeasuredBytes, 0);
             FreeSpace(ScratchSpace.SmallStatementBytes);
+        }
+
+        if (statementBytes > ScratchSpace.SmallStatementBytes)
+        {
             CheckSpace();
         }
     }

@@ -14,8 +14,12 @@ internal sealed class FileLease(FileCache cache) : IDisposable
     private readonly Dictionary<string, TableFile> _prepared = [];
     private readonly Dictionary<TableFile, string> _pinned = [];
     private Lazy<ReadAhead> _readAhead = new(static () => new ReadAhead([]));
+    private long _fetchedBytes;
 
     public bool HasTableFiles => _prepared.Count > 0;
+
+    /// <summary>The total size of the footers of the prepared files.</summary>
+    public long FooterBytes => _prepared.Values.Sum(file => (long)file.Footer.SizeBytes);
 
     public TableFile Take(DataFile file) =>
         _files.GetValueOrDefault((file.Path, file.SnapshotId)) ?? (_files[(file.Path, file.SnapshotId)] = cache.Use(file));
@@ -25,6 +29,10 @@ internal sealed class FileLease(FileCache cache) : IDisposable
 
     /// <summary>Returns the path under which the worker reads a file.</summary>
     public string PathOf(CachedFile file) => file is TableFile own && _pinned.TryGetValue(own, out string? whole) ? whole : file.Path;
+
+    /// <summary>Call this before fetching bytes of a file.</summary>
+    public void MakeRoom(TableFile file, long addedBytes) =>
+        cache.MakeRoom(file, addedBytes, Interlocked.Add(ref _fetchedBytes, addedBytes));
 
     /// <summary>Fetches the footers of the data files and delete files, after which a worker can open them.</summary>
     public async Task PrepareAsync(IReadOnlyList<TableScan> scans, CancellationToken cancellationToken)
@@ -59,8 +67,7 @@ internal sealed class FileLease(FileCache cache) : IDisposable
         if (file.Find(ranges) is null)
         {
             wanted = [.. ranges.Select(ToBlocks).Distinct()];
-            cache.CheckSpace();
-            cache.MakeRoom(file, Math.Min(wanted.Sum(range => range.Length), stored.SizeBytes - file.LocalBytes));
+            MakeRoom(file, Math.Min(wanted.Sum(range => range.Length), stored.SizeBytes - file.LocalBytes));
         }
 
         using SafeFileHandle local = await file.OpenAsync(wanted, cancellationToken);
@@ -97,7 +104,7 @@ internal sealed class FileLease(FileCache cache) : IDisposable
                 _readAhead.Value.Plan(file, range),
                 async (ranges, stop) =>
                 {
-                    cache.MakeRoom(ranges.Key, ranges.Sum(one => one.Length));
+                    MakeRoom(ranges.Key, ranges.Sum(one => one.Length));
                     await ranges.Key.FetchAsync([.. ranges], stop);
                 },
                 cancellationToken);

@@ -13,6 +13,9 @@ namespace Cairn.Sql.Pool;
 /// <summary>One worker, from the node's side. One caller at a time.</summary>
 internal sealed class WorkerProcess : IDisposable
 {
+    /// <summary>DuckDB holds a footer in about 13 times its stored size, and the footers may take a quarter of a statement's memory.</summary>
+    private const int MemoryPerFooterByte = 13 * 4;
+
     private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan InterruptLimit = TimeSpan.FromSeconds(2);
 
@@ -25,6 +28,7 @@ internal sealed class WorkerProcess : IDisposable
     private readonly AsyncLock _sending = new();
     private readonly Action<string> _warn;
     private bool? _readsOnDemand;
+    private bool? _keepsFooters = true;
     private bool _isBroken;
 
     public WorkerProcess(SqlEngineOptions options, WorkerLimits limits, ScratchFolder scratch, FileCache cache)
@@ -90,6 +94,14 @@ internal sealed class WorkerProcess : IDisposable
                 _warn("SQL cannot read the files of tables on demand on this system, so it fetches whole files. "
                     + "The files of each statement must fit in the cache (--tables-cache-size).");
             }
+        }
+
+        bool keepsFooters = files.FooterBytes * MemoryPerFooterByte <= Limits.StatementBytes;
+        if (_keepsFooters != keepsFooters)
+        {
+            _keepsFooters = null;
+            await RunAsync($"SET {WorkerProgram.FooterSetting} = {keepsFooters}", cancellationToken);
+            _keepsFooters = keepsFooters;
         }
 
         await (_readsOnDemand == false ? files.FetchWholeAsync(cancellationToken) : Task.CompletedTask);

@@ -10,7 +10,7 @@ namespace Cairn.Sql.Scans;
 
 /// <summary>Narrows a search for one ID to the row groups whose bloom filters may have it.</summary>
 /// <remarks>Purpose: DuckDB would skip the same row groups, but only after it has opened each file and read each filter in full.</remarks>
-internal sealed class IdPruning(FileCache cache, FileLease files)
+internal sealed class IdPruning(FileLease files)
 {
     public async Task<TableScan> PruneAsync(TableScan scan, CancellationToken cancellationToken)
     {
@@ -33,7 +33,7 @@ internal sealed class IdPruning(FileCache cache, FileLease files)
             stored.Where(each => each.Filters.Length > 0 && each.File.Find(each.Filters) is null),
             (each, stop) =>
             {
-                cache.MakeRoom(each.File, each.Filters.Sum(filter => filter.Length));
+                files.MakeRoom(each.File, each.Filters.Sum(filter => filter.Length));
                 return each.File.FetchAsync(each.Filters, stop);
             },
             cancellationToken);

@@ -1,4 +1,5 @@
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Iceberg;
 using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Engine;
@@ -24,6 +25,12 @@ public sealed record ChangeJob(QueryJob Query, FileTarget Target, ChangeKind Kin
     /// The job fails if a new row has the key of another row. The query's target must then include all rows.
     /// </summary>
     public bool ChecksUniqueIds { get; init; }
+
+    /// <summary>
+    /// Takes the sorted entries of some keys, and returns all files of the target in their order, with the KeyRows that the index knows.
+    /// If this is null, the engine compares the new keys with all stored ones.
+    /// </summary>
+    public Func<Stream, CancellationToken, Task<IReadOnlyList<ScanFile>>>? FindHolders { get; init; }
 
     /// <summary>The job only checks its rows. It writes no file.</summary>
     public bool IsTrial { get; init; }

@@ -19,6 +19,9 @@ public sealed record QueryJob(Statement Statement, IReadOnlyList<TableScan> Scan
     /// <summary>The engine evaluates no condition until it has removed the deleted rows, which is slower.</summary>
     public bool RemovesDeletedRowsFirst { get; init; }
 
+    /// <summary>The scan of the table that the statement changes.</summary>
+    public TableScan TargetScan => Scans.Where((_, index) => Statement.Tables[index].IsTarget).First();
+
     public ResultFormat Format { get; init; }
 
     /// <summary>For JSON lines: the result is cut here.</summary>

@@ -115,7 +115,16 @@ internal sealed class Flusher(TableCore core)
             state.Id, state.Metadata.Columns, [], [.. rows.Select(item => item.NamedAsIn(state.Metadata))], state.Settings.HasUniqueIds);
         IReadOnlyList<DataFile> written =
             await core.Parts.Engine.WriteAsync(new WriteJob(scan, state.Target with { MovesRows = isFlush }), cancellationToken);
-        return [.. written, .. await _replacements.DeleteAsync(state, written, replaced, cancellationToken)];
+        try
+        {
+            return [.. written, .. await _replacements.DeleteAsync(state, written, replaced, cancellationToken)];
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException)
+        {
+            // A flush that keeps failing would otherwise store its rows again with every attempt.
+            await core.Roots.TidyAsync(written.Select(file => file.Key), cancellationToken);
+            throw;
+        }
     }
 
     private async Task<(TableView View, List<(LogEntry Entry, LogObject Rows)> Chosen, long MaxHorizon)?> ChooseAsync(

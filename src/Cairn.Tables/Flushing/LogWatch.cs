@@ -220,11 +220,14 @@ internal sealed class LogWatch(TableCore core, Flusher flusher, NodeRegistry nod
             return;
         }
 
-        if (log.Oldest is null || !listed.Contains(log.Oldest))
+        if (log.Oldest is not null && !listed.Contains(log.Oldest))
         {
-            (log.Oldest, log.Since) = (listed[0], log.Oldest is null ? log.Since : core.Time.GetTimestamp());
+            // Another node has flushed the log.
+            (log.Oldest, log.Since) = (null, core.Time.GetTimestamp());
+            core.Stuck.NoteSuccess(id, StuckTables.Flush);
         }
 
+        log.Oldest ??= listed[0];
         bool isOwner = nodes.Owns(id);
         TimeSpan age = core.Time.GetElapsedTime(log.Since), interval = state.Settings.FlushIntervalSeconds > 0
             ? TimeSpan.FromSeconds(state.Settings.FlushIntervalSeconds)
@@ -242,11 +245,11 @@ internal sealed class LogWatch(TableCore core, Flusher flusher, NodeRegistry nod
             : null;
         if (trigger is not null && !await core.Home.IsCopyAsync(cancellationToken))
         {
-            log.Since = core.Time.GetTimestamp();
+            long began = core.Time.GetTimestamp();
             try
             {
                 await flusher.FlushAsync(id, trigger, cancellationToken);
-                (log.Oldest, log.Objects, log.SizeBytes, log.Rows) = (null, 0, 0, 0);
+                (log.Oldest, log.Since, log.Objects, log.SizeBytes, log.Rows) = (null, began, 0, 0, 0);
             }
             finally
             {

@@ -56,26 +56,39 @@ internal sealed class KeyLocator(TableEnvironment parts, ISqlEngine engine, Acti
     public async Task<IReadOnlyList<DataFile>> DeleteReplacedAsync(DeleteJob job, CancellationToken cancellationToken)
     {
         TableScan stored = job.From, keys = job.Keys!;
-        if (keys.Files.Count > 0 && await FindRunsAsync(stored, cancellationToken) is { } runs)
+        if (keys.Files.Count > 0 && await FindSearchAsync(stored, cancellationToken) is { } search)
         {
             await using Stream entries = await engine.ListKeysAsync(keys, cancellationToken);
-            List<Place>? places = [];
-            await foreach (KeyEntry[][] some in ChunkAsync(entries, cancellationToken))
-            {
-                KeyHash[] hashes = [.. some.SelectMany(part => part).Select(entry => entry.Hash).Distinct()];
-                List<Place>? found = places is null ? null : await TryFindAsync(stored.TableId, runs, hashes, cancellationToken);
-                places?.AddRange(found ?? []);
-                places = found is null ? null : places;
-            }
-
-            stored = places is null
-                ? stored
-                : stored with { Files = [.. Mark(stored.Files, runs, places).Where(rows => rows.KeyRows is not [])] };
+            stored = stored with { Files = [.. (await search(entries, cancellationToken)).Where(rows => rows.KeyRows is not [])] };
         }
 
         return keys.Files.Count == 0 || stored.Files.Count == 0
             ? []
             : await engine.DeleteAsync(job with { From = stored }, cancellationToken);
+    }
+
+    /// <summary>Returns the search for <see cref="ChangeJob.FindHolders"/>, or null if the scan has no index.</summary>
+    public async Task<Func<Stream, CancellationToken, Task<IReadOnlyList<ScanFile>>>?> FindSearchAsync(
+        TableScan stored, CancellationToken cancellationToken)
+    {
+        return await FindRunsAsync(stored, cancellationToken) is { } found ? (entries, stop) => SearchAsync(found, entries, stop) : null;
+
+        async Task<IReadOnlyList<ScanFile>> SearchAsync(RunSet runs, Stream entries, CancellationToken stop)
+        {
+            List<Place> places = [];
+            await foreach (KeyEntry[][] some in ChunkAsync(entries, stop))
+            {
+                KeyHash[] hashes = [.. some.SelectMany(part => part).Select(entry => entry.Hash).Distinct()];
+                if (await TryFindAsync(stored.TableId, runs, hashes, stop) is not { } more)
+                {
+                    return stored.Files;
+                }
+
+                places.AddRange(more);
+            }
+
+            return [.. Mark(stored.Files, runs, places)];
+        }
     }
 
     private static async IAsyncEnumerable<KeyEntry[][]> ChunkAsync(

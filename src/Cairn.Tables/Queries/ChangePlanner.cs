@@ -44,10 +44,12 @@ internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
 
         ResolvedQuery resolved = await new NameResolver(core, planner, request, target).ResolveAsync(statement, cancellationToken);
         QueryJob job = await planner.PlanAsync(resolved, request.Parameters, cancellationToken);
-        return new ChangeJob(pruning?.Apply(job) ?? job, state.Target, query.Kind, table.Columns)
+        job = pruning?.Apply(job) ?? job;
+        return new ChangeJob(job, state.Target, query.Kind, table.Columns)
         {
             IsTrial = request.Bulk is { IsTrial: true },
             ChecksUniqueIds = checksIds,
+            FindHolders = checksIds ? await core.Keys.FindSearchAsync(job.TargetScan, cancellationToken) : null,
             Returning = returning,
             IdRules = query.SuppliesIds ? state.Settings : null,
             Timestamp = query.OmitsTimestamp && !state.Outline.IsExact ? core.Time.GetUtcNow() : null,

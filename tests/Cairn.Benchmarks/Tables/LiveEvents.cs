@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using Cairn.Client.S3;
 
 namespace Cairn.Benchmarks.Tables;
@@ -41,6 +42,9 @@ internal sealed class LiveEvents(string folder, EventRows duck, int rows, string
         await MeasureFlushesAsync(node, isMixed: false);
         await MeasureFlushesAsync(node, isMixed: true);
         await StreamAsync(node);
+        await node.PostAsync("tables/events/compact", new { });
+        await node.Process.StopAsync();
+        await MeasureFetchesAsync(node.Folder);
         Directory.Delete(Files, recursive: true);
     }
 
@@ -81,6 +85,23 @@ internal sealed class LiveEvents(string folder, EventRows duck, int rows, string
 
     private static Task<byte[]> SetFlushIntervalAsync(TablesNode node, int seconds) => node.SendAsync(
         "tables/events/config", new StringContent($"{{\"flush_interval_seconds\":{seconds}}}"), HttpMethod.Put);
+
+    /// <summary>Each query gets a node with an empty cache, whose size then shows what the query has fetched.</summary>
+    private async Task MeasureFetchesAsync(string drives)
+    {
+        Console.WriteLine("MB fetched into an empty cache:");
+        string cache = Path.Combine(folder, "cache");
+        foreach ((string name, string sql) in Dashboard.Queries)
+        {
+            await using TablesNode cold = await TablesNode.StartAsync(drives, program: null, "--tables-cache-dir", cache);
+            await cold.QueryAsync(sql);
+
+            // The cached files are sparse.
+            using Process usage = Process.Start(new ProcessStartInfo("du", ["-sk", cache]) { RedirectStandardOutput = true })!;
+            long kibibytes = long.Parse((await usage.StandardOutput.ReadToEndAsync()).Split('\t')[0], CultureInfo.InvariantCulture);
+            Console.WriteLine($"{name,-18}{kibibytes * 1024 / 1e6,10:N1}");
+        }
+    }
 
     private async Task LoadAsync(TablesNode node)
     {

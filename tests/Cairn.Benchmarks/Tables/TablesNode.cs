@@ -21,18 +21,22 @@ internal sealed class TablesNode(ServerProcess process, int port, int metricsPor
 
     public int Port => port;
 
+    /// <summary>The folder of its drives.</summary>
+    public required string Folder { get; init; }
+
     public string Endpoint => $"http://127.0.0.1:{port}";
 
-    public static async Task<TablesNode> StartAsync(string folder, string? program = null)
+    public static async Task<TablesNode> StartAsync(string folder, string? program = null, params string[] moreFlags)
     {
         (int port, int metricsPort) = (ServerProcess.FindPort(), ServerProcess.FindPort());
         Environment.SetEnvironmentVariable("CAIRN_TABLES_API_KEYS", Key);
         string[] flags =
         [
             "--tables", "on", "--tables-address", $"{port}", "--tables-grpc-address", "off", "--tables-metrics-address", $"{metricsPort}",
-            "--tables-result-cache", "off", "--tables-backup", "off", "--console-address", "off",
+            "--tables-result-cache", "off", "--tables-backup", "off", "--console-address", "off", .. moreFlags,
         ];
-        return new TablesNode(await ServerProcess.StartOnDrivesAsync(program ?? ServerProcess.Cairn, folder, flags), port, metricsPort);
+        ServerProcess started = await ServerProcess.StartOnDrivesAsync(program ?? ServerProcess.Cairn, folder, flags);
+        return new TablesNode(started, port, metricsPort) { Folder = folder };
     }
 
     public S3Client OpenStore() => new(new S3ClientOptions

@@ -74,7 +74,7 @@ public sealed class FileCacheTests(SqlTables tables) : IClassFixture<SqlTables>
         for (int n = 1; n <= 16; n++)
         {
             TableFile file = lease.Take(new DataFile("s3://tables/huge", 1, content.Length) { SnapshotId = n });
-            cache.MakeRoom(file, content.Length);
+            cache.MakeRoom(file, content.Length, statementBytes: 0);
             await file.FetchAsync([new(0, content.Length)], default);
             Assert.InRange(ScratchFolder.Measure(folder.CachePath), content.Length, 176 << 20);
         }

@@ -1,4 +1,5 @@
 using Cairn.Tables;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Storage;
 using Cairn.TestSupport.Simulation.Tables;
@@ -51,6 +52,42 @@ public sealed class KeyIndexTests : IAsyncDisposable
         await node.WriteAsync("t", "new 2030-01-01T00:00:00Z {'n':1}");
         await node.Service.FlushAsync("t", default);
         Assert.Equal("1", await node.ReadAsync("SELECT n FROM t WHERE id = 'new'"));
+    }
+
+    [Theory]
+    [InlineData("VARCHAR", "'k' || n")]
+    [InlineData("CHAR(9)", "n || ' '")]
+    [InlineData("SMALLINT", "n + 0.0")]
+    [InlineData("NUMERIC(9, 2)", "n / 4")]
+    [InlineData("UUID", "upper(md5(n::VARCHAR))::UUID")]
+    [InlineData("TIMESTAMPTZ", "DATE '2030-01-01' + n::INTEGER")]
+    public async Task An_insert_reads_only_the_files_that_hold_its_keys(string type, string key)
+    {
+        string Insert(int first, int end) => $"INSERT INTO t SELECT {key}, n FROM range({first}, {end}) r(n)";
+        SqlDialect exact = new() { IsPostgres = true, HasPostgresSemantics = true };
+        await _tables.Service.Queries.QueryAsync(
+            new($"CREATE TABLE t (k {type} PRIMARY KEY, n INTEGER)", TableAccess.Full) { Dialect = exact }, default);
+        await _tables.RunAsync(Insert(0, 300), "DELETE FROM t WHERE n = 7");
+        await _tables.Service.CompactAsync("t", default);
+        await _tables.RunAsync("DELETE FROM t WHERE n = 8", Insert(7, 9));
+        await _tables.RefuseAsync(Insert(299, 302), TableError.Exists);
+        await _tables.RefuseAsync(Insert(8, 9), TableError.Exists);
+        await _tables.RefuseAsync("UPDATE t SET k = (SELECT k FROM t WHERE n = 2) WHERE n = 1", TableError.Exists);
+        await _tables.RunAsync("UPDATE t SET k = k WHERE n = 1");
+        await _tables.RunAsync("ALTER TABLE t PURGE");
+
+        // The footers stay readable, and the rows do not. The purge has indexed all files.
+        string[] files = [.. _tables.Bucket.Keys("tables/").Where(name => name.EndsWith(".parquet", StringComparison.Ordinal))];
+        foreach (string file in files)
+        {
+            byte[] content = [.. (await _tables.Bucket.ReadAsync(file, default))!.Content];
+            content.AsSpan(4, 20).Clear();
+            await _tables.Bucket.PutAsync(file, content, PutCondition.None, default);
+        }
+
+        await using SqlTables node = new(_tables.Bucket, options => options, Eager);
+        await node.RunAsync(Insert(300, 302));
+        await Assert.ThrowsAnyAsync<Exception>(() => node.ReadAsync("SELECT max(k::VARCHAR) FROM t"));
     }
 
     [Fact]

@@ -43,6 +43,18 @@ public sealed class WorkerMemoryTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Files_whose_footers_outgrow_the_share_are_read()
+    {
+        IEnumerable<int> columns = Enumerable.Range(0, 300);
+        await using SqlTables large = new(_tables.Bucket, options => options);
+        await large.RunAsync(
+            $"CREATE TABLE wide ({string.Join(", ", columns.Select(column => $"c{column} BIGINT"))})",
+            $"INSERT INTO wide (timestamp, {string.Join(", ", columns.Select(column => $"c{column}"))}) "
+            + $"SELECT to_timestamp(n * 86400), {string.Join(", ", columns.Select(_ => "n"))} FROM range(250) r(n)");
+        Assert.Equal("250,249", await _tables.ReadAsync("SELECT count(*), max(c7 + 0) FROM wide"));
+    }
+
+    [Fact]
     public async Task A_statement_that_finds_no_memory_is_refused_as_busy()
     {
         using (_budget.Queries.TryReserve(1))

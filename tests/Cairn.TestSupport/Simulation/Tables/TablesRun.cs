@@ -2,12 +2,13 @@ using System.Text;
 using Cairn.Tables;
 using Cairn.Tables.Backups;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Queries;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Storage;
 
 namespace Cairn.TestSupport.Simulation.Tables;
 
-/// <summary>Three nodes serve one table while clients write, load, update, delete and query through any of them.</summary>
+/// <summary>Three nodes serve one table while clients write, load, update, delete, purge and query through any of them.</summary>
 /// <remarks>
 /// Nodes fold, compact and back up all the time, and are killed or stand still. The store is slow, fails, and carries out calls whose
 /// callers have given up. In the end the log must be empty, and the table must come back whole after the loss of its catalog.
@@ -70,6 +71,9 @@ internal sealed class TablesRun
         }
     }
 
+    private static Task<QueryPage> PurgeAsync(SimTableNode node) =>
+        node.RunAsync(tables => tables.Queries.QueryAsync(new("ALTER TABLE t PURGE", TableAccess.Full), default));
+
     private async Task RunAsync()
     {
         TableSettings settings = new() { HasUniqueIds = _hasUniqueIds };
@@ -86,6 +90,7 @@ internal sealed class TablesRun
             RepeatAsync(1.5, () => ChangeAsync(() => AnyNode)),
             RepeatAsync(0.6, () => AttemptAsync(() => _ledger.CheckAsync(AnyNode))),
             RepeatAsync(3, () => AttemptAsync(() => AnyNode.RunAsync(tables => tables.FlushAsync("t", default)))),
+            _random.Chance(0.4) ? RepeatAsync(10, () => AttemptAsync(() => PurgeAsync(AnyNode))) : Task.CompletedTask,
             RepeatAsync(6, StrikeAsync));
         _store.FaultRate = 0;
         await AwaitFlushedAsync();
