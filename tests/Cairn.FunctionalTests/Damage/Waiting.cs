@@ -12,12 +12,14 @@ internal static class Waiting
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Calls the function until it returns null, and otherwise fails with the last obstacle that it has returned.</summary>
-    public static async Task UntilAsync(Func<Task<string?>> findObstacleAsync)
+    /// <param name="findObstacleAsync">The function.</param>
+    /// <param name="knownDelay">A fixed delay of the node, which does not count toward the limit.</param>
+    public static async Task UntilAsync(Func<Task<string?>> findObstacleAsync, TimeSpan knownDelay = default)
     {
         var clock = Stopwatch.StartNew();
         while (await findObstacleAsync() is { } obstacle)
         {
-            if (clock.Elapsed > Limit)
+            if (clock.Elapsed > knownDelay + Limit)
             {
                 Assert.Fail(obstacle);
             }

@@ -18,34 +18,39 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
 
     private bool HasOlderSite => _sites[1].Kind == StoreKind.Released;
 
+    private bool HasLost => _before.Any(view => view.Versions.Any(version => version.IsLost));
+
+    /// <summary>When release 0.4.0 resyncs with a restored site, it retries a lost version for two minutes before it goes on.</summary>
+    private TimeSpan Delay => TimeSpan.FromMinutes(HasOlderSite && HasLost && run.Home.SiteChanges.IsRestored ? 2 : 0);
+
     /// <summary>Waits for what the status promises. Where it can promise nothing, waits until the sites agree.</summary>
     public async Task AwaitAsync()
     {
-        bool hasLost = _before.Any(view => view.Versions.Any(version => version.IsLost));
-
         // What one site has merged can change the other one again.
         for (int round = 0; round < 2; round++)
         {
-            await Task.WhenAll(_sites.Select(site => HasOlderSite || hasLost ? AwaitProbeAsync(site) : AwaitCompleteAsync(site)));
+            await Task.WhenAll(_sites.Select(site => HasOlderSite || HasLost ? AwaitProbeAsync(site) : AwaitCompleteAsync(site)));
         }
 
-        if (HasOlderSite || hasLost)
+        if (HasOlderSite || HasLost)
         {
-            await Waiting.UntilAsync(async () =>
+            await Waiting.UntilAsync(FindObstacleAsync, Delay);
+        }
+
+        async Task<string?> FindObstacleAsync()
+        {
+            await KeepClashesAsync();
+            try
             {
-                await KeepClashesAsync();
-                try
-                {
-                    string? disagreement = FindDisagreement(await Task.WhenAll(_sites.Select(site =>
-                        new BucketReader(run, site, FeatureRun.Bucket).ReadAsync(site.View, Permit.Nothing))));
-                    return disagreement is null ? null : await DescribeAsync(run.Home, $"and the other site disagree: {disagreement}");
-                }
-                catch (S3Exception changing) when (changing.Status
-                    is HttpStatusCode.NotFound or HttpStatusCode.MethodNotAllowed or HttpStatusCode.PreconditionFailed)
-                {
-                    return changing.Message;
-                }
-            });
+                string? disagreement = FindDisagreement(await Task.WhenAll(_sites.Select(site =>
+                    new BucketReader(run, site, FeatureRun.Bucket).ReadAsync(site.View, Permit.Nothing))));
+                return disagreement is null ? null : await DescribeAsync(run.Home, $"and the other site disagree: {disagreement}");
+            }
+            catch (S3Exception changing) when (changing.Status
+                is HttpStatusCode.NotFound or HttpStatusCode.MethodNotAllowed or HttpStatusCode.PreconditionFailed)
+            {
+                return changing.Message;
+            }
         }
     }
 
@@ -98,9 +103,11 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
         using S3Client writer = new(_sites.Single(other => other != site).Root), reader = new(site.Root);
         await Waiting.UntilAsync(async () => (await Record.ExceptionAsync(
             () => writer.PutObjectAsync(ModelStore.ProbeBucket, key, ReadOnlyMemory<byte>.Empty, default)))?.Message);
-        await Waiting.UntilAsync(async () => await reader.DescribeObjectAsync(ModelStore.ProbeBucket, key, default) is null
-            ? await DescribeAsync(site, "does not receive a write")
-            : null);
+        await Waiting.UntilAsync(
+            async () => await reader.DescribeObjectAsync(ModelStore.ProbeBucket, key, default) is null
+                ? await DescribeAsync(site, "does not receive a write")
+                : null,
+            Delay);
     }
 
     private async Task<string> DescribeAsync(ModelStore site, string obstacle) => $"{site} {obstacle}." + string.Concat(
