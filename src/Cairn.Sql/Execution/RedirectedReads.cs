@@ -10,6 +10,7 @@ namespace Cairn.Sql.Execution;
 /// <summary>Serves DuckDB's reads of placeholders from the node's local copies, and asks the node for the bytes that those lack.</summary>
 /// <remarks>
 /// Purpose: DuckDB's C API cannot register a file system, so this takes the place of the function pread that the library imports.
+/// It also takes the place of close, because a query makes hundreds of small reads, and each would otherwise have to open the copy.
 /// Failure: a read that cannot be served fails with an I/O error. The node knows the cause, and reports that instead.
 /// Concurrency: DuckDB calls it on any of its threads.
 /// </remarks>
@@ -26,17 +27,23 @@ internal sealed unsafe partial class RedirectedReads(Action<ReadRequest> ask)
 
     private readonly ConcurrentDictionary<string, LocalCopy> _copies = [];
     private readonly ConcurrentDictionary<long, TaskCompletionSource<ReadResponse>> _asked = [];
+
+    // The descriptors that DuckDB has read from and not yet closed. Null stands for an ordinary file.
+    private readonly ConcurrentDictionary<int, OpenPlaceholder?> _open = [];
     private long _requests;
+    private volatile bool _isActive;
 
     /// <summary>Installs the redirection, and has DuckDB read a file through it.</summary>
     /// <param name="folder">The worker's own folder.</param>
     /// <param name="run">Runs statements, and returns the texts of their first column.</param>
     public bool TryInstall(string folder, Func<string, IReadOnlyList<string>> run)
     {
-        _installed = this;
-        delegate* unmanaged<int, byte*, nint, long, nint> function = &Read;
+        (_installed, _isActive) = (this, true);
+        delegate* unmanaged<int, byte*, nint, long, nint> reading = &Read;
+        delegate* unmanaged<int, int> closing = &Close;
         if (!NativeLibrary.TryLoad("duckdb", typeof(RedirectedReads).Assembly, null, out nint library)
-            || !ImportTable.TryReplace(library, ["pread", "pread64"], (nint)function))
+            || !ImportTable.TryReplace(library, ["close"], (nint)closing)
+            || !ImportTable.TryReplace(library, ["pread", "pread64"], (nint)reading))
         {
             return false;
         }
@@ -49,7 +56,10 @@ internal sealed unsafe partial class RedirectedReads(Action<ReadRequest> ask)
         bool works = run($"SELECT min(word || '') FROM read_parquet({SqlText.Text(placeholder)})") is ["redirected"];
         content.Delete();
         File.Delete(placeholder);
-        return works;
+
+        // If DuckDB closed files in another way, a descriptor that is used again would lead to the wrong file.
+        _isActive = works && _open.IsEmpty;
+        return _isActive;
     }
 
     /// <summary>Passes a response of the node to the thread that waits for it.</summary>
@@ -66,8 +76,8 @@ internal sealed unsafe partial class RedirectedReads(Action<ReadRequest> ask)
     {
         try
         {
-            return FindPlaceholder(descriptor) is { } name && count > 0
-                ? _installed!.ReadCopy(name, buffer, count, offset)
+            return _installed!._isActive && count > 0 && _installed._open.GetOrAdd(descriptor, FindPlaceholder) is { } file
+                ? _installed.ReadCopy(file, buffer, count, offset)
                 : pread(descriptor, buffer, count, offset);
         }
         catch (Exception failure) when (failure is IOException or OutOfMemoryException)
@@ -76,7 +86,18 @@ internal sealed unsafe partial class RedirectedReads(Action<ReadRequest> ask)
         }
     }
 
-    private static string? FindPlaceholder(int descriptor)
+    [UnmanagedCallersOnly]
+    private static int Close(int descriptor)
+    {
+        if (_installed!._open.TryRemove(descriptor, out OpenPlaceholder? file))
+        {
+            file?.Use(path: null, descriptor: -1);
+        }
+
+        return close(descriptor);
+    }
+
+    private static OpenPlaceholder? FindPlaceholder(int descriptor)
     {
         const int LinkBytes = 32;
         byte* link = stackalloc byte[LinkBytes];
@@ -88,7 +109,7 @@ internal sealed unsafe partial class RedirectedReads(Action<ReadRequest> ask)
 
         // The kernel appends a note to the path of a deleted file. Its holes must not pass for data.
         path = path[(path.LastIndexOf((byte)'/') + 1)..];
-        return path.IndexOf(Ending) is >= 0 and var end ? Encoding.UTF8.GetString(path[..(end + Ending.Length)]) : null;
+        return path.IndexOf(Ending) is >= 0 and var end ? new(Encoding.UTF8.GetString(path[..(end + Ending.Length)])) : null;
     }
 
     [LibraryImport("libc")]
@@ -104,22 +125,28 @@ internal sealed unsafe partial class RedirectedReads(Action<ReadRequest> ask)
     private static partial int close(int descriptor);
 
     /// <summary>It may read fewer bytes than were requested, and DuckDB then asks for the rest.</summary>
-    private nint ReadCopy(string name, byte* buffer, nint count, long offset)
+    private nint ReadCopy(OpenPlaceholder file, byte* buffer, nint count, long offset)
     {
         const int NoSuchFile = 2;
-        for (LocalCopy? copy = _copies.GetValueOrDefault(name); ; copy = null)
+        for (LocalCopy? copy = _copies.GetValueOrDefault(file.Name); ; copy = null)
         {
-            copy = copy?.Ranges.FindAround(offset) is null ? Ask(name, offset, count) : copy;
-            if (open(copy.Path, 0) is >= 0 and var local)
+            copy = copy?.Ranges.FindAround(offset) is null ? Ask(file.Name, offset, count) : copy;
+            lock (file.Gate)
             {
-                nint read = pread(local, buffer, (nint)Math.Min(count, copy.Ranges.FindAround(offset)!.End - offset), offset);
-                _ = close(local);
-                return read;
-            }
+                if (file.Path != copy.Path && open(copy.Path, 0) is >= 0 and var local)
+                {
+                    file.Use(copy.Path, local);
+                }
 
-            if (Marshal.GetLastPInvokeError() != NoSuchFile)
-            {
-                return -1;
+                if (file.Path == copy.Path)
+                {
+                    return pread(file.Descriptor, buffer, (nint)Math.Min(count, copy.Ranges.FindAround(offset)!.End - offset), offset);
+                }
+
+                if (Marshal.GetLastPInvokeError() != NoSuchFile)
+                {
+                    return -1;
+                }
             }
         }
     }
@@ -141,5 +168,23 @@ internal sealed unsafe partial class RedirectedReads(Action<ReadRequest> ask)
 
         LocalCopy? known = _copies.GetValueOrDefault(name);
         return _copies[name] = new LocalCopy(path, (known?.Path == path ? known.Ranges : RangeSet.Empty).With([range]));
+    }
+
+    /// <summary>A placeholder that DuckDB has open, and the copy that served its last read.</summary>
+    private sealed class OpenPlaceholder(string name)
+    {
+        public Lock Gate { get; } = new();
+
+        public string Name => name;
+
+        public string? Path { get; private set; }
+
+        public int Descriptor { get; private set; } = -1;
+
+        public void Use(string? path, int descriptor)
+        {
+            _ = Descriptor < 0 ? 0 : close(Descriptor);
+            (Path, Descriptor) = (path, descriptor);
+        }
     }
 }
