@@ -20,13 +20,11 @@ public sealed class ExactVersion
     internal ExactVersion(HeldWrite held)
     {
         (Id, Write) = (held.Value.Slot, held.Write);
-
-        // The conflict log is not saved, so the vector must not claim that its writes were replaced.
-        IEnumerable<WriteId> known = held.Lineage.Vector.Latest.Where(write => held.Lineage.Hidden.All(lost => lost.Site != write.Site));
         Lineage = held.Write.Id.Site == 0 ? null : new Lineage
         {
             Site = held.Write.Id.Site,
-            Vector = known.Aggregate(SiteVector.Empty, static (vector, write) => vector.With(write)),
+            Vector = held.Lineage.Vector,
+            Hidden = held.Lineage.Hidden,
             Amended = held.Lineage.Amended,
         };
     }

@@ -60,18 +60,27 @@ internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, Site
         ulong own = (await records.DemandAsync(cancellationToken)).Id;
         HeldWrite shown = new(own, RegisterNames.OfObject(bucket.Id, name.Key), value);
         List<HeldWrite> hidden = [];
+        SiteVector vector = name.Slot.IsNull ? ObjectWrites.VectorOf(own, value, shown.Lineage) : SiteVector.Empty;
 
         // Releases before 0.5.0 took two sites' copies of one write for a conflict.
         foreach (WriteId id in shown.Lineage.Hidden.Where(id => id.Birth != value.Birth).DistinctBy(id => id.Birth))
         {
-            hidden.AddRange(await FindConflictAsync(name, id.Birth, cancellationToken) is { } held ? [held] : []);
+            if (await FindConflictAsync(name, id.Birth, cancellationToken) is { } held)
+            {
+                hidden.Add(held);
+            }
+            else
+            {
+                // A backup lacks the conflict log. The state must not claim that the write was replaced, until a client does replace it.
+                vector = vector.Without(id.Birth);
+            }
         }
 
         SlotState state = new(name)
         {
             Owner = bucket.Owner,
             Writes = [shown.Write, .. hidden.Select(held => held.Write)],
-            Vector = name.Slot.IsNull ? ObjectWrites.VectorOf(own, value, shown.Lineage) : SiteVector.Empty,
+            Vector = vector,
             From = removal.IsUnknown && hidden.Count == 0 ? shown.Lineage.From : 0,
         };
         return new HeldSlot(shown, hidden, removal, removal.IsUnknown ? state : state.Merge(removal));

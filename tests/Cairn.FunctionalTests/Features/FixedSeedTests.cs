@@ -25,4 +25,8 @@ public sealed class FixedSeedTests
     /// <summary>A filter excludes the loser of a conflict, and the site of the winner is restored to a time before both.</summary>
     [Fact]
     public Task An_excluded_loser_of_a_conflict_does_not_hold_up_the_winner() => new FeatureSweep("Sites").RunAsync([11002039]);
+
+    /// <summary>A site is restored without its conflict log, and a client deletes a winner there before the sites meet.</summary>
+    [Fact]
+    public Task A_delete_at_a_restored_site_does_not_reveal_the_loser_of_a_conflict() => new FeatureSweep().RunAsync([12002532]);
 }

@@ -28,6 +28,7 @@ internal sealed class RecreatedBucketsFeature : Feature
         Run.Log($"{store}: create the bucket again");
         await store.Client.DeleteBucketAsync(FeatureRun.Bucket, default);
         await store.Client.CreateBucketAsync(FeatureRun.Bucket, default);
+        store.SiteChanges.HasDeletedBucket = true;
         store.Outbox.Arn = null;
         store.Outbox.Forget();
         store.View = BucketView.Empty;

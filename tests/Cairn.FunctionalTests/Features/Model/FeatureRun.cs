@@ -18,13 +18,16 @@ internal sealed class FeatureRun : IAsyncDisposable
     private readonly ConcurrentQueue<string> _history = [];
 
     /// <param name="seed">Decides everything that the model does.</param>
-    /// <param name="required">The names of features that are enabled in any case.</param>
+    /// <param name="required">The names of features that are enabled in any case. A minus before a name disables that feature.</param>
     public FeatureRun(ulong seed, string[] required)
     {
         _random = new Random((int)(seed % int.MaxValue));
         int percent = Pick(20, 35, 50);
         Features =
-            [.. Feature.CreateAll().Where(feature => Chance(percent) || feature is ObjectsFeature || required.Contains(feature.Name))];
+        [
+            .. Feature.CreateAll().Where(feature => Chance(percent) || feature is ObjectsFeature || required.Contains(feature.Name))
+                .Where(feature => !required.Contains($"-{feature.Name}")),
+        ];
         Array.ForEach(Features, feature => feature.Run = this);
         MasterKeys = new MasterKeyList(Path.Combine(Folder, "master-keys"));
         Home = new ModelStore(this, "home");

@@ -5,7 +5,7 @@ using Xunit;
 namespace Cairn.FunctionalTests.Features.Model;
 
 /// <summary>Runs seeds, and counts for each pair of features the passing seeds in which both have done something.</summary>
-/// <param name="required">The names of features that every seed has.</param>
+/// <param name="required">The names of features that every seed has, or after a minus, that none has.</param>
 internal sealed class FeatureSweep(params string[] required)
 {
     /// <summary>A seed mostly waits for the periods of background jobs.</summary>
@@ -16,7 +16,8 @@ internal sealed class FeatureSweep(params string[] required)
     /// <summary>It only guards against a hang.</summary>
     private static readonly TimeSpan SeedLimit = TimeSpan.FromMinutes(10);
 
-    private readonly string[] _names = [.. Feature.CreateAll().Select(feature => feature.Name)];
+    private readonly string[] _names =
+        [.. Feature.CreateAll().Select(feature => feature.Name).Where(name => !required.Contains($"-{name}"))];
     private readonly ConcurrentQueue<SortedSet<string>> _passed = [];
     private readonly ConcurrentQueue<string> _failures = [];
 

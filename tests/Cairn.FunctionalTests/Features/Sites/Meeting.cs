@@ -172,8 +172,16 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
 
     /// <summary>The conflict log counts as survival only after a concurrent write, or after an older site's delete.</summary>
     private bool NeedsConflictLog(int site, SeenVersion removed) => removed is { IsMarker: false, IsLost: false }
+        && !IsDeletedWithLog(site, removed)
         && (!_sites[1 - site].SiteChanges.Removed.Contains(removed.Listed)
             || (site == 0 && removed.IsLocked && _sites[0].SiteChanges.Relocked.Contains(removed.Listed)));
+
+    /// <summary>It had lost at an earlier meeting against a filtered version, whose site has now deleted the key and the bucket.</summary>
+    /// <remarks>Only the store's own account sees the conflict log of a former bucket.</remarks>
+    private bool IsDeletedWithLog(int site, SeenVersion removed) => _sites[1 - site].SiteChanges is { HasDeletedBucket: true } other
+        && _sites[1 - site].Owner.AccessKey != _sites[1 - site].Root.AccessKey
+        && !_sites[site].SiteChanges.Written.Contains(removed.Listed)
+        && other.Deleted.Any(winner => (winner.Key, winner.Id) == (removed.Key, removed.Listed.Id));
 
     private async Task<bool> IsLoggedAsync(ModelStore site, SeenVersion loser)
     {

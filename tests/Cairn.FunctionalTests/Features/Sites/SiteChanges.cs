@@ -42,6 +42,9 @@ internal sealed class SiteChanges
     /// <summary>Whether lifecycle may act here without the other site.</summary>
     public bool HasExcuse { get; set; }
 
+    /// <summary>Whether a client has deleted the bucket here since the last meeting.</summary>
+    public bool HasDeletedBucket { get; set; }
+
     public void Note(Difference difference, ChangeOrigin origin)
     {
         S3ListedVersion[] added = [.. difference.Added.Select(version => version.Listed)];
@@ -95,6 +98,6 @@ internal sealed class SiteChanges
     {
         Array.ForEach([Deleted, Retagged, Relocked, Reheld, Written], changes => changes.Clear());
         Expiries.Clear();
-        (IsRestored, HasExcuse) = (false, false);
+        (IsRestored, HasExcuse, HasDeletedBucket) = (false, false, false);
     }
 }
