@@ -35,7 +35,7 @@ internal sealed partial class BucketBackup
         RunDraft draft = NewDraft();
         string? position = "";
         bool isRepeated = false;
-        string[] torn = await new ConsistentCopy(ListCurrentKeysAsync, ReadTableFileAsync, SaveRangeAsync)
+        string[] torn = await new ConsistentCopy(bucket.ListCurrentKeysAsync, ReadTableFileAsync, SaveRangeAsync)
             .RunAsync((id, problem) => progress.Fail($"table {id}", problem), cancellationToken);
         foreach (string key in torn.Select(id => StoreKeys.Roots + id).Order(StringComparer.Ordinal))
         {
@@ -87,13 +87,6 @@ internal sealed partial class BucketBackup
 
         return null;
     }
-
-    private async Task<string[]> ListCurrentKeysAsync(string prefix, CancellationToken cancellationToken) =>
-        await bucket.ListAsync(prefix, isFewWanted: false, cancellationToken)
-            .DistinctBy(version => version.Key)
-            .Where(version => !version.IsDeleteMarker)
-            .Select(version => version.Key)
-            .ToArrayAsync(cancellationToken);
 
     private async Task<byte[]?> ReadTableFileAsync(string key, CancellationToken cancellationToken)
     {

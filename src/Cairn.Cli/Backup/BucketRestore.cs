@@ -148,7 +148,7 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
     private async IAsyncEnumerable<KeyPair> SkipLeftoversAsync(
         IAsyncEnumerable<KeyPair> pairs, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        RestoreLeftovers leftovers = new(ReadTableFileAsync);
+        RestoreLeftovers leftovers = new(target.ListCurrentKeysAsync, ReadTableFileAsync);
         long keptCount = 0;
         await foreach (KeyPair pair in pairs.WithCancellation(cancellationToken))
         {

@@ -402,8 +402,8 @@ public sealed class ReplicaCatalog
             return false;
         }
 
-        Ballot[] losers =
-            [.. VersionRecordCodec.DecodeFields(value.Body.Span).Lineage.Hidden.Select(id => id.Birth).Where(birth => birth != value.Birth)];
+        Lineage lineage = VersionRecordCodec.DecodeFields(value.Body.Span).Lineage;
+        Ballot[] losers = [.. lineage.Hidden.Select(id => id.Birth).Where(birth => birth != value.Birth)];
         SlotState removal = ObjectWrites.RemovalOf(site.Id, name, value);
         SiteVector removed = losers.Concat(sparesCopies ? [value.Birth] : []).Aggregate(removal.Vector, (all, one) => all.Without(one));
         new ObjectResult<bool>(await _records.KeepRemovalAsync(removal with { Vector = removed }, cancellationToken), true).Demand();

@@ -13,7 +13,7 @@ namespace Cairn.Sql.Pool;
 /// <summary>One worker, from the node's side. One caller at a time.</summary>
 internal sealed class WorkerProcess : IDisposable
 {
-    /// <summary>DuckDB holds a footer in about 13 times its stored size, and the footers may take a quarter of a statement's memory.</summary>
+    /// <summary>DuckDB holds a footer in about 13 times its stored size, and footers may take a quarter of a statement's memory.</summary>
     private const int MemoryPerFooterByte = 13 * 4;
 
     private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(50);

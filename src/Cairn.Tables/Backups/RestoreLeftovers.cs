@@ -11,8 +11,10 @@ namespace Cairn.Tables.Backups;
 /// those again, and a restore of the catalog would take them for the table's newest state.
 /// Concurrency: one caller, which passes all keys in order, each before it changes the key.
 /// </remarks>
+/// <param name="listKeys">Lists the keys of the bucket that have a prefix.</param>
 /// <param name="read">Reads a small object of the bucket, or returns null if it does not exist.</param>
-public sealed class RestoreLeftovers(Func<string, CancellationToken, Task<byte[]?>> read)
+public sealed class RestoreLeftovers(
+    Func<string, CancellationToken, Task<string[]>> listKeys, Func<string, CancellationToken, Task<byte[]?>> read)
 {
     /// <summary>For each root that was passed, whether the restore keeps its table.</summary>
     private readonly Dictionary<string, bool> _survives = [];
@@ -67,10 +69,20 @@ public sealed class RestoreLeftovers(Func<string, CancellationToken, Task<byte[]
     private static string? FindFolder(string key) =>
         key.StartsWith(StoreKeys.Tables, StringComparison.Ordinal) && key.Split('/', 3) is [_, var folder, _] ? folder : null;
 
-    // A table may have been created since the roots were listed. Until it has a root, its only file is its first metadata.
-    private async Task<bool> IsNewAsync(string id, string firstKey, CancellationToken cancellationToken) =>
-        ConsistentCopy.IsRoot(StoreKeys.Roots + id)
-        && (TableRoot.VersionOf(firstKey) == 1 || await read(StoreKeys.Roots + id, cancellationToken) is not null);
+    // A table may have been created since the roots were listed, or another engine may be writing the files of one. Only a table that
+    // has had a root gets a second metadata file, so such a folder without a root is the rest of an interrupted restore.
+    private async Task<bool> IsNewAsync(string id, string firstKey, CancellationToken cancellationToken)
+    {
+        if (!ConsistentCopy.IsRoot(StoreKeys.Roots + id) || firstKey == StoreKeys.FolderOf(id) + TableFiles.OwnerFile)
+        {
+            return false;
+        }
+
+        string[] metadata = await listKeys($"{StoreKeys.FolderOf(id)}metadata/", cancellationToken);
+        long version = metadata.Select(TableRoot.VersionOf).DefaultIfEmpty().Max();
+        bool isTablesBucket = _survives.Count > 0;
+        return version == 1 || (version == 0 && isTablesBucket) || await read(StoreKeys.Roots + id, cancellationToken) is not null;
+    }
 
     private async Task<string[]> ListHistoryAsync(string rootKey, CancellationToken cancellationToken)
     {

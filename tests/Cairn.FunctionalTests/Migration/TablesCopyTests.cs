@@ -162,6 +162,26 @@ public sealed class TablesCopyTests(S3Server server, OldStore old) : IClassFixtu
         Assert.Equal(1, await CountRowsAsync(restored));
     }
 
+    /// <summary>Another engine writes the files of a new table first, and commits its root last.</summary>
+    [Fact]
+    public async Task A_restore_keeps_the_files_of_a_table_in_creation_but_not_those_that_an_interrupted_restore_has_left()
+    {
+        await BackUpAsync(DateTimeOffset.UtcNow.AddMinutes(-1), failures: 0);
+        string[] roots = _memory.Keys(StoreKeys.Roots);
+        await _tables.Writes.WriteAsync("newer", [new RowInput("1", null, "{\"n\":1}"u8.ToArray())], null, Token);
+        await _tables.FlushAsync("newer", Token);
+        string removedRoot = Assert.Single(_memory.Keys(StoreKeys.Roots).Except(roots));
+        await _memory.DeleteAsync(removedRoot, Token);
+        string staged = $"{StoreKeys.FolderOf($"{Guid.NewGuid()}")}data/a.parquet";
+        await _memory.PutAsync(staged, new byte[1], PutCondition.None, Token);
+
+        await RestoreInPlaceAsync();
+
+        MemoryBucket restored = await DownloadAsync(_source);
+        Assert.Contains(staged, restored.Keys(StoreKeys.Tables));
+        Assert.Empty(restored.Keys(StoreKeys.FolderOf(removedRoot[StoreKeys.Roots.Length..])));
+    }
+
     [Fact]
     public async Task A_migration_under_writes_leaves_a_readable_table_and_can_be_continued()
     {

@@ -26,6 +26,14 @@ internal interface IBucket
     /// <summary>By key, and the newest version of each key first. Where few entries are wanted, the first page is small.</summary>
     IAsyncEnumerable<S3ListedVersion> ListAsync(string prefix, bool isFewWanted, CancellationToken cancellationToken);
 
+    /// <summary>Lists the keys whose current version is not a delete marker.</summary>
+    async Task<string[]> ListCurrentKeysAsync(string prefix, CancellationToken cancellationToken) =>
+        await ListAsync(prefix, isFewWanted: false, cancellationToken)
+            .DistinctBy(version => version.Key)
+            .Where(version => !version.IsDeleteMarker)
+            .Select(version => version.Key)
+            .ToArrayAsync(cancellationToken);
+
     /// <summary>Reads a version, and hands its content to a function block by block, if there is one.</summary>
     /// <returns>
     /// The headers that would recreate it, or null if it was removed or replaced since it was listed. If the content
