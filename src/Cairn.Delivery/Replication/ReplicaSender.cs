@@ -237,10 +237,14 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
     }
 
     /// <summary>Whether an older version is now on top at the target, and no later change will send the current one.</summary>
-    /// <remarks>The older version has changed its tags, or has come late from another site or a migration.</remarks>
-    private static bool IsOvertaken(Attempt attempt, List<ObjectDescription> sent, ObjectDescription current) =>
+    /// <remarks>
+    /// The older version has changed its tags, or has come late from another site or a migration. A date in the future shows a wrong
+    /// clock, and thus not that a change follows.
+    /// </remarks>
+    private bool IsOvertaken(Attempt attempt, List<ObjectDescription> sent, ObjectDescription current) =>
         attempt.Outcome.Arrived.Count > 0 && !sent.Contains(current)
-        && (attempt.Change.IsListed || current.WrittenByClient < attempt.Change.WrittenAt);
+        && (attempt.Change.IsListed || current.WrittenByClient < attempt.Change.WrittenAt
+            || current.WrittenByClient.IsAheadOf(time.GetUtcNow(), ReplicationWorker.LogDelay));
 
     private static long ComputeMemoryBytes(long bytesPerSecond, NodeSizing sizing)
     {

@@ -48,7 +48,7 @@ internal sealed class SmallStore(ApiParts parts, Uri address, IAsyncDisposable[]
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    public static async Task<SmallStore> StartAsync(string folder)
+    public static async Task<SmallStore> StartAsync(string folder, TimeProvider? clock = null)
     {
         Dictionary<string, string> variables = new()
         {
@@ -61,7 +61,7 @@ internal sealed class SmallStore(ApiParts parts, Uri address, IAsyncDisposable[]
         ServerOptions options = ServerOptions.Read([$"{folder}/drive"], _ => null, variables.GetValueOrDefault, variables.Keys);
         Assert.Empty(ServerOptionsValidator.Validate(options, out ServerModel? model));
         RootCredential root = new(S3Server.AccessKey, S3Server.SecretKey);
-        Node node = await Node.StartAsync(model!, root, NullLoggerFactory.Instance, Token);
+        Node node = await Node.StartAsync(clock is null ? model! : model! with { MachineTime = clock }, root, NullLoggerFactory.Instance, Token);
         return new SmallStore(node.Parts, new Uri(node.Addresses.First()), [node]) { Folder = folder };
     }
 

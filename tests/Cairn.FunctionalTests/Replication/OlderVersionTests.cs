@@ -1,4 +1,5 @@
 using Cairn.Client.S3;
+using Cairn.FunctionalTests.Features.Model;
 using Xunit;
 using static Cairn.FunctionalTests.Replication.ReplicatedPair;
 
@@ -9,10 +10,13 @@ public sealed class OlderVersionTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Fact]
-    public async Task The_current_version_follows_an_older_one_whose_tags_have_changed()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(-10)]
+    public async Task The_current_version_follows_an_older_one_whose_tags_have_changed(int clockErrorMinutes)
     {
-        await using ReplicatedPair pair = await StartAsync(isVersioned: true);
+        ShiftedClock clock = new();
+        await using ReplicatedPair pair = await StartAsync(isVersioned: true, clock);
         await PutAsync(pair.Source, "key", "older");
         S3ListedVersion older = await pair.Source.Client.ListVersionsAsync(Bucket, "", 1, Token).SingleAsync(Token);
         await PutAsync(pair.Source, "key", "current");
@@ -25,6 +29,7 @@ public sealed class OlderVersionTests
         await PutAsync(pair.Source, "other", "new");
         await WaitForAsync(pair.Target, "first=new other=new");
 
+        clock.Shift = TimeSpan.FromMinutes(clockErrorMinutes);
         byte[] tags = "<Tagging><TagSet><Tag><Key>a</Key><Value>b</Value></Tag></TagSet></Tagging>"u8.ToArray();
         using HttpResponseMessage tagged = await pair.Source.Client.SendRequestAsync(
             new S3Request(HttpMethod.Put, Bucket, "key") { Body = tags }.With("tagging", "").With("versionId", older.Id), Token);

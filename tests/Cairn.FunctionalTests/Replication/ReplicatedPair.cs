@@ -25,10 +25,11 @@ internal sealed class ReplicatedPair : IAsyncDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    public static async Task<ReplicatedPair> StartAsync(bool isVersioned = false)
+    public static async Task<ReplicatedPair> StartAsync(bool isVersioned = false, TimeProvider? sourceClock = null)
     {
         string root = Directory.CreateTempSubdirectory("cairn-pair-").FullName;
-        ReplicatedPair pair = new(root, await SmallStore.StartAsync($"{root}/source"), await SmallStore.StartAsync($"{root}/target"));
+        ReplicatedPair pair =
+            new(root, await SmallStore.StartAsync($"{root}/source", sourceClock), await SmallStore.StartAsync($"{root}/target"));
         await pair.Source.Client.CreateBucketAsync(Bucket, Token);
         await pair.Target.Client.CreateBucketAsync(Bucket, Token);
         if (isVersioned)
