@@ -135,7 +135,9 @@ internal sealed class RowPurge(TableCore core, Flusher flusher)
     private static TableState Demand(TableState state, TableState fenced) => state.Dropped is null && !state.HasUndone(fenced)
         ? state
         : throw new TableException(
-            TableError.Conflict, $"The table {fenced.Name} was dropped or restored during this purge. Run it again.");
+            TableError.Conflict,
+            $"The table {fenced.Name} was dropped or restored during this purge. If its bucket was restored, repeat that restore, "
+            + "because the purge may have deleted files that it needs. Then run the purge again.");
 
     private static TableState DemandNoRefs(TableState state) =>
         state.Metadata.Refs.Keys.FirstOrDefault(name => name != TableMetadata.MainBranch && !BackupName.IsTag(name)) is { } kept
