@@ -143,7 +143,7 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
             MayAdd = added => own.HiddenLosers.Union(other.HiddenLosers).Contains(added.Listed)
                 || (there.Find(added) is { } original && MaySend(original)
                     && added.Write == original.Write && added.Encryption == original.Encryption
-                    && (!own.Deleted.Contains(added.Listed) || HasUnseenLock(added.Listed))),
+                    && (!own.Deleted.Contains(added.Listed) || HasUnseenLock(added.Listed) || IsWrittenAtBoth(added))),
 
             // A null version can lose a conflict. If the filter holds the winner back, it goes only when the winner is deleted.
             MayRemove = removed => other.Removed.Contains(removed.Listed) || (removed.IsNull && (FindNull(there, removed.Key) is not null
@@ -162,6 +162,10 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
         // The previous release sends an excluded write together with one that is in conflict with it.
         bool MaySend(SeenVersion version) =>
             travels(version) || (site == 0 && HasOlderSite && version.IsNull && FindNull(here, version.Key) is not null);
+
+        // Two writes of the same content in the same second look alike in a listing.
+        bool IsWrittenAtBoth(SeenVersion version) =>
+            version.IsNull && own.Written.Contains(version.Listed) && other.Written.Contains(version.Listed);
 
         bool HasUnseenLock(S3ListedVersion version) => other.Relocked.Contains(version)
             || ((own.IsRestored || other.IsRestored) && own.EverRelocked.Union(other.EverRelocked).Contains(version));
