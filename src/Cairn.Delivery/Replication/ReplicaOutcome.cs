@@ -17,6 +17,12 @@ internal sealed class ReplicaOutcome
     /// <summary>Null unless the attempt has failed.</summary>
     public DeliveryFailure? Failure { get; set; }
 
+    /// <summary>
+    /// What a failed attempt has left to do, or null for the whole change. A version that has arrived must not be retried, because it
+    /// would cover what a client has written at the target since then.
+    /// </summary>
+    public KeyChange? Rest { get; set; }
+
     /// <summary>The target has a newer copy, so nothing was sent.</summary>
     public bool IsHeld { get; set; }
 

@@ -194,6 +194,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         // Step (3) sends a current null version. Sending it in step (2) as well would cost a third round trip.
         bool hasCurrentNull = current is { Version.IsNull: true } && versions.Remove(current);
         ExceptionDispatchInfo? refusal = null;
+        List<string> failed = [];
         foreach (ObjectDescription version in versions.OrderBy(ReplicaMark.StampOf, StringComparer.Ordinal)) // (2)
         {
             try
@@ -203,19 +204,31 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
             catch (Exception failure) when (IsAboutKey(failure))
             {
                 refusal = ExceptionDispatchInfo.Capture(failure);
+                failed.Add(version.Version.ToString());
             }
         }
 
-        if (current is not { IsDeleteMarker: false }) // (3)
+        try
         {
-            await DeleteAsync(attempt, isMarked: current is not null, cancellationToken);
+            if (current is not { IsDeleteMarker: false }) // (3)
+            {
+                await DeleteAsync(attempt, isMarked: current is not null, cancellationToken);
+            }
+            else if (attempt.Change.HasRemoval || attempt.Overwrites || hasCurrentNull || IsOvertaken(attempt, versions, current))
+            {
+                // The stamp of a null version is only a time, which can be earlier than the stamp of the version that it replaced.
+                await CopyAsync(attempt, current, mayGoBack: true, cancellationToken);
+            }
         }
-        else if (attempt.Change.HasRemoval || attempt.Overwrites || hasCurrentNull || IsOvertaken(attempt, versions, current))
+        catch (Exception failure) when (IsAboutKey(failure))
         {
-            // The stamp of a null version is only a time, which can be earlier than the stamp of the version that it replaced.
-            await CopyAsync(attempt, current, mayGoBack: true, cancellationToken);
+            // As after a removal, the retry must bring the current version whatever else it sends.
+            failed.AddRange(hasCurrentNull ? [current!.Version.ToString()] : []);
+            attempt.Outcome.Rest = attempt.Change with { Versions = [.. failed], HasRemoval = true };
+            throw;
         }
 
+        attempt.Outcome.Rest = refusal is null ? null : attempt.Change with { Versions = [.. failed], HasRemoval = false };
         refusal?.Throw();
     }
 
@@ -238,12 +251,12 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
 
     /// <summary>Whether an older version is now on top at the target, and no later change will send the current one.</summary>
     /// <remarks>
-    /// The older version has changed its tags, or has come late from another site or a migration. A date in the future shows a wrong
-    /// clock, and thus not that a change follows.
+    /// The older version has changed its tags, was quarantined, or has come late from another site or a migration. A date in the
+    /// future shows a wrong clock, and thus not that a change follows.
     /// </remarks>
     private bool IsOvertaken(Attempt attempt, List<ObjectDescription> sent, ObjectDescription current) =>
         attempt.Outcome.Arrived.Count > 0 && !sent.Contains(current)
-        && (attempt.Change.IsListed || current.WrittenByClient < attempt.Change.WrittenAt
+        && (attempt.Change is { IsListed: true } or { Error: not null } || current.WrittenByClient < attempt.Change.WrittenAt
             || current.WrittenByClient.IsAheadOf(time.GetUtcNow(), ReplicationWorker.LogDelay));
 
     private static long ComputeMemoryBytes(long bytesPerSecond, NodeSizing sizing)

@@ -183,7 +183,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         KeyChange[] refused = Array.FindAll(_state.Refused, other => other.Key != change.Key);
         if (outcome.Failure is { } failure)
         {
-            refused = [.. refused, AddQuarantined(change) with { Error = failure.Reason }];
+            refused = [.. refused, (outcome.Rest ?? AddQuarantined(change)) with { Error = failure.Reason }];
             if (refused.Length > DeliveryPolicy.MaxQuarantined || refused.Sum(one => one.Versions.Length) > MostRefusedVersions)
             {
                 return (false, $"too many objects were rejected; the last error was: {failure.Reason}");

@@ -1,4 +1,5 @@
 using Cairn.Client.S3;
+using Cairn.FunctionalTests.Damage;
 using Cairn.FunctionalTests.Features.Model;
 using Xunit;
 using static Cairn.FunctionalTests.Replication.ReplicatedPair;
@@ -30,9 +31,38 @@ public sealed class OlderVersionTests
         await WaitForAsync(pair.Target, "first=new other=new");
 
         clock.Shift = TimeSpan.FromMinutes(clockErrorMinutes);
+        await TagAsync(pair, older);
+        await WaitForAsync(pair.Target, "first=new key=current other=new");
+    }
+
+    [Fact]
+    public async Task The_retry_of_an_unreadable_version_does_not_send_its_successor_again()
+    {
+        await using ReplicatedPair pair = await StartAsync(isVersioned: true);
+        await pair.Source.Client.PutObjectAsync(Bucket, "key", new byte[3 << 20], Token);
+        S3ListedVersion lost = await pair.Source.Client.ListVersionsAsync(Bucket, "", 1, Token).SingleAsync(Token);
+        File.Delete(Assert.Single(
+            Directory.GetFiles(pair.Source.Folder!, "*", SearchOption.AllDirectories),
+            file => file.Contains("/shards/", StringComparison.Ordinal)));
+        await ConnectAsync(pair.Source, pair.Target, Existing);
+        await pair.WaitForStatusAsync("failing");
+        await PutAsync(pair.Source, "key", "ours");
+        await WaitForAsync(pair.Target, "key=ours");
+        await PutAsync(pair.Target, "key", "theirs");
+
+        // Every change of a key retries its quarantined versions.
+        await TagAsync(pair, lost);
+        await PutAsync(pair.Source, "other", "new");
+        await Waiting.UntilAsync(async () =>
+            await pair.ReportAsync() is { SentVersions: > 1, WaitingSince: null } ? null : "The changes are not delivered.");
+
+        Assert.Equal("key=theirs other=new", await ReadAsync(pair.Target));
+    }
+
+    private static async Task TagAsync(ReplicatedPair pair, S3ListedVersion version)
+    {
         byte[] tags = "<Tagging><TagSet><Tag><Key>a</Key><Value>b</Value></Tag></TagSet></Tagging>"u8.ToArray();
         using HttpResponseMessage tagged = await pair.Source.Client.SendRequestAsync(
-            new S3Request(HttpMethod.Put, Bucket, "key") { Body = tags }.With("tagging", "").With("versionId", older.Id), Token);
-        await WaitForAsync(pair.Target, "first=new key=current other=new");
+            new S3Request(HttpMethod.Put, Bucket, "key") { Body = tags }.With("tagging", "").With("versionId", version.Id), Token);
     }
 }
