@@ -366,9 +366,12 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
     {
         try
         {
-            return change.IsAmendment
-                && (await store.DescribeAsync(target.Bucket, change.Key, change.Version, stopping))
-                    .Value?.WrittenBeforeRewrite < change.Time;
+            ObjectDescription? version =
+                change.IsAmendment ? (await store.DescribeAsync(target.Bucket, change.Key, change.Version, stopping)).Value : null;
+
+            // Only its date can show that an earlier change was a rewrite too, and a ballot in the future has none.
+            return version?.WrittenBeforeRewrite is { } byClient
+                && (version.WrittenUnder == change.Ballot || (byClient < change.Time && change.Time == change.Ballot.Time));
         }
         catch (Exception failure) when (ReplicaSender.IsAboutKey(failure))
         {

@@ -73,6 +73,7 @@ internal static class Descriptions
         LastModified = RecordDates.GetCreated(value),
         Birth = value.Birth,
         Written = RecordDates.GetChanged(value),
+        WrittenUnder = VersionRecordCodec.GetWritten(value),
         WrittenBeforeRewrite = RecordDates.FindClientChanged(record),
         WrittenAfterBirth = RecordDates.FindLateWrite(value),
         HasCopiedMark = record.Fields.HasCopiedMark,

@@ -61,7 +61,8 @@ internal sealed class SmallStore(ApiParts parts, Uri address, IAsyncDisposable[]
         ServerOptions options = ServerOptions.Read([$"{folder}/drive"], _ => null, variables.GetValueOrDefault, variables.Keys);
         Assert.Empty(ServerOptionsValidator.Validate(options, out ServerModel? model));
         RootCredential root = new(S3Server.AccessKey, S3Server.SecretKey);
-        Node node = await Node.StartAsync(clock is null ? model! : model! with { MachineTime = clock }, root, NullLoggerFactory.Instance, Token);
+        model = clock is null ? model! : model! with { MachineTime = clock };
+        Node node = await Node.StartAsync(model, root, NullLoggerFactory.Instance, Token);
         return new SmallStore(node.Parts, new Uri(node.Addresses.First()), [node]) { Folder = folder };
     }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Cairn.Client.S3;
+using Cairn.FunctionalTests.Features.Model;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.Primitives.SigV4;
 using Xunit;
@@ -60,12 +61,17 @@ public sealed class KindOfWriteTests
         Assert.Equal("edited=final", await ReadAsync(pair.Target));
     }
 
-    [Fact]
-    public async Task A_transition_sends_nothing_but_a_change_of_tags_does()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(10)]
+    public async Task A_transition_sends_nothing_but_a_change_of_tags_does(int formerClockErrorMinutes)
     {
-        await using ReplicatedPair pair = await StartAsync();
+        ShiftedClock clock = new();
+        await using ReplicatedPair pair = await StartAsync(sourceClock: clock);
+        clock.Shift = TimeSpan.FromMinutes(formerClockErrorMinutes);
         await PutAsync(pair.Source, "old", "content");
         await PutAsync(pair.Source, "tagged", "content");
+        clock.Shift = TimeSpan.Zero;
         await ConnectAsync(pair.Source, pair.Target, "<Filter><Prefix>none</Prefix></Filter>");
         await pair.WaitForStatusAsync("ok");
         await ConnectAsync(pair.Source, pair.Target, "");
