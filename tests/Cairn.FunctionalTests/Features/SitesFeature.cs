@@ -1,3 +1,4 @@
+using Cairn.Client.S3;
 using Cairn.FunctionalTests.Damage;
 using Cairn.FunctionalTests.Features.Model;
 using Cairn.FunctionalTests.Features.Sites;
@@ -80,6 +81,14 @@ internal sealed class SitesFeature : Feature, IAsyncDisposable
     }
 
     public override Task FinishAsync() => MeetAsync();
+
+    /// <summary>A restored site has forgotten the later conflicts, so its delete of a winner does not cover their losers.</summary>
+    public override async Task<Action> SaveAsync(Func<Task> backUp)
+    {
+        await backUp();
+        S3ListedVersion[] known = [.. Home.SiteChanges.Losers];
+        return () => Twin.SiteChanges.HiddenLosers.UnionWith(Twin.SiteChanges.Losers.Except(known));
+    }
 
     public async ValueTask DisposeAsync() => await Task.WhenAll(_links.Select(link => link.DisposeAsync().AsTask()));
 
