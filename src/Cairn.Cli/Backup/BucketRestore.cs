@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using Cairn.Backup;
 using Cairn.Backup.Format;
 using Cairn.Backup.Runs;
@@ -7,7 +6,6 @@ using Cairn.Cli.Backup.Buckets;
 using Cairn.Cli.Output;
 using Cairn.Client.S3;
 using Cairn.Client.Settings;
-using Cairn.Tables.Backups;
 
 namespace Cairn.Cli.Backup;
 
@@ -16,7 +14,7 @@ namespace Cairn.Cli.Backup;
 /// Invariant: an object is written whole, from blocks whose seals hold, or not at all. No version is ever purged.
 /// Failure: a key that fails is named and the rest goes on. A restore that was cut off can be run again.
 /// </remarks>
-internal sealed class BucketRestore(BucketArchive archive, IBucket target, RestoreOptions options, BackupProgress progress)
+internal sealed partial class BucketRestore(BucketArchive archive, IBucket target, RestoreOptions options, BackupProgress progress)
 {
     private const string LockPrefix = "x-amz-object-lock-";
     private const string RetainUntil = LockPrefix + "retain-until-date";
@@ -87,10 +85,7 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
                 .Where(history => history.Key.Length > 0),
             exists ? target.ListAsync(options.NewPrefix, isFewWanted: false, cancellationToken) : AsyncEnumerable.Empty<S3ListedVersion>(),
             cancellationToken);
-        await Parallel.ForEachAsync(
-            options.MayRemove ? SkipLeftoversAsync(pairs, cancellationToken) : pairs,
-            BackupWorkers.InParallel(cancellationToken),
-            RestoreAsync);
+        await RestoreInOrderAsync(options.MayRemove ? SkipLeftoversAsync(pairs, cancellationToken) : pairs, cancellationToken);
 
         if (setsUp)
         {
@@ -144,48 +139,6 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
         }
     }
 
-    /// <summary>Leaves out the files that a writer of a table may be about to commit.</summary>
-    private async IAsyncEnumerable<KeyPair> SkipLeftoversAsync(
-        IAsyncEnumerable<KeyPair> pairs, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        RestoreLeftovers leftovers = new(target.ListCurrentKeysAsync, ReadTableFileAsync);
-        long keptCount = 0;
-        await foreach (KeyPair pair in pairs.WithCancellation(cancellationToken))
-        {
-            S3ListedVersion? present = pair.Listed is [.., { IsDeleteMarker: false } listed] ? listed : null;
-            if (pair.Saved.LastOrDefault(version => version.IsThereAt(options.Time)) is { IsDeleteMarker: false } saved)
-            {
-                await leftovers.NoteSavedAsync(pair.Key, present is not null && present.ETag != saved.ETag, cancellationToken);
-            }
-            else if (present is not null && await leftovers.MustKeepAsync(pair.Key, cancellationToken))
-            {
-                keptCount++;
-                continue;
-            }
-
-            yield return pair;
-        }
-
-        if (keptCount > 0)
-        {
-            progress.Tell($"note     {keptCount} newer files of tables are kept, because a running write may need them. "
-                + "The tables' maintenance deletes the unused ones after three days.");
-        }
-    }
-
-    /// <summary>An object that cannot be read counts as empty, because the restore must go on to repair it.</summary>
-    private async Task<byte[]?> ReadTableFileAsync(string key, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await target.FindContentAsync(key, cancellationToken);
-        }
-        catch (RefusedException)
-        {
-            return [];
-        }
-    }
-
     private async ValueTask RestoreAsync(KeyPair pair, CancellationToken cancellationToken)
     {
         try
@@ -197,9 +150,9 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
             }
             else if (wanted is [.., { IsDeleteMarker: false } current])
             {
-                await (await IsCurrentAsync(pair, current, cancellationToken)
-                    ? Task.FromResult(Interlocked.Increment(ref _equalCount))
-                    : WriteAsync(pair, current, cancellationToken));
+                bool isCurrent = await IsCurrentAsync(pair, current, cancellationToken);
+                Interlocked.Add(ref _equalCount, isCurrent ? 1 : 0);
+                await (isCurrent ? FenceAsync(pair.Key, current, cancellationToken) : WriteAsync(pair, current, cancellationToken));
             }
             else if (pair.Listed is [.., { IsDeleteMarker: false }])
             {

@@ -101,6 +101,10 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
         return last.Select(item => item.Written + 1).Append(TimeText.ToMicroseconds(now)).Max();
     }
 
+    /// <summary>Whether the log of a table still has all these objects.</summary>
+    public async Task<bool> HasAllAsync(string id, IReadOnlyList<string> keys, CancellationToken cancellationToken) => keys.Count == 0
+        || !keys.Except((await LogEntry.ListAsync(store, StoreKeys.LogOf(id), cancellationToken)).Select(entry => entry.Key)).Any();
+
     public LogObject Remember(LogObject item) =>
         Objects.Put(item.Identity, item, item.Content.Length + HeaderBytes + (item.Header.Kinds.Count * ColumnBytes));
 

@@ -286,7 +286,8 @@ internal sealed class TableCore
         async Task<MetadataEdit?> ChangeAsync(TableState state)
         {
             now = await ReadFilesAsync(state, cancellationToken);
-            if (state.Dropped is not null || state.HasUndone(planned) || begin(state) is not { } edit)
+            if (state.Dropped is not null || state.HasUndone(planned) || begin(state) is not { } edit
+                || !await Log.HasAllAsync(state.Id, change.LogKeys, cancellationToken))
             {
                 return null;
             }

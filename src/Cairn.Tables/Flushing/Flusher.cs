@@ -10,7 +10,8 @@ namespace Cairn.Tables.Flushing;
 /// <summary>Turns log objects into Parquet files.</summary>
 /// <remarks>
 /// Steps: (1) read the table with its log; (2) commit new columns; (3) write the files; (4) commit them together with the number and
-/// the Kafka offset that each lane has reached, unless another flush has moved one of these lanes; (5) remove the objects.
+/// the Kafka offset that each lane has reached, unless another flush has moved one of these lanes or a restore has removed one of
+/// the objects; (5) remove the objects.
 /// Failure: before (4) nothing has happened. After it, readers skip the objects, and the next flush removes them.
 /// </remarks>
 internal sealed class Flusher(TableCore core)
@@ -29,8 +30,8 @@ internal sealed class Flusher(TableCore core)
         }
 
         TableView view = await core.Log.ReadAsync(name, cancellationToken);
-        TableState state = view.State;
-        for (int round = 0; view.Unfolded.Any(entry => entry.Number > state.Folded.GetValueOrDefault(entry.Lane)); round++)
+        (TableState state, IReadOnlyList<LogEntry> due) = (view.State, view.Unfolded);
+        for (int round = 0; due.Any(entry => entry.Number > state.Folded.GetValueOrDefault(entry.Lane)); round++)
         {
             if (round == Rounds)
             {
@@ -38,7 +39,14 @@ internal sealed class Flusher(TableCore core)
                     TableError.Busy, $"Too many concurrent changes to the table {name}. Try again.");
             }
 
-            if (await FlushAsync(state.Id, "request", cancellationToken) is not { } folded || !folded.IsCalled(name))
+            TableState? folded = await FlushAsync(state.Id, "request", cancellationToken);
+            if (folded?.Root.Version <= state.Root.Version && await core.Log.FindAsync(state.Id, cancellationToken) is { } newer)
+            {
+                // A restore may have removed some of the objects, and then no flush reaches their numbers.
+                (folded, due) = (newer.State, [.. due.IntersectBy(newer.Listed.Select(entry => entry.Key), entry => entry.Key)]);
+            }
+
+            if (folded is null || !folded.IsCalled(name))
             {
                 // The caller must not write to a table that has lost the name during the flush.
                 return await FlushAllAsync(name, cancellationToken);
@@ -75,7 +83,7 @@ internal sealed class Flusher(TableCore core)
             SnapshotFiles older = state.Settings.HasUniqueIds ? await core.ReadFilesAsync(state, cancellationToken) : SnapshotFiles.None;
             IReadOnlyList<DataFile> files = await WriteAsync(state, rows, older.Scans, isFlush: true, cancellationToken); // (3)
             LogEntry[] entries = [.. chosen.Select(item => item.Entry)];
-            FileChange change = FileChange.Of(files) with { IsFlush = true };
+            FileChange change = FileChange.Of(files) with { IsFlush = true, LogKeys = [.. entries.Select(entry => entry.Key)] };
             TableCore.Rebase? rebase = state.Settings.HasUniqueIds ? _replacements.RebaseAsync : null;
             if (await core.CommitFilesAsync(state, change, Begin, rebase, cancellationToken) is not { } folded) // (4)
             {

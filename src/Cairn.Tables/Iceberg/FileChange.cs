@@ -9,6 +9,9 @@ internal sealed record FileChange(string Operation, IReadOnlyList<DataFile> Adde
     /// <summary>The added rows come from the log.</summary>
     public bool IsFlush { get; init; }
 
+    /// <summary>The keys of the log objects that have these rows. The change is void once a restore has removed one of them.</summary>
+    public IReadOnlyList<string> LogKeys { get; init; } = [];
+
     /// <summary>Delete files that an added one replaces.</summary>
     public IReadOnlyList<DataFile> RemovedDeletes { get; init; } = [];
 

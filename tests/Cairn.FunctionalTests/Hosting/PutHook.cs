@@ -1,0 +1,31 @@
+using System.Reflection;
+
+namespace Cairn.FunctionalTests.Hosting;
+
+/// <summary>Wraps a bucket, and runs an action just before the first <c>PutAsync</c> of a key that has a prefix.</summary>
+internal class PutHook : DispatchProxy
+{
+    private object _bucket = null!;
+    private string _prefix = "";
+    private Func<Task>? _action;
+
+    public static T Wrap<T>(T bucket, string prefix, Func<Task> action)
+        where T : class
+    {
+        T wrapped = Create<T, PutHook>();
+        PutHook hook = (PutHook)(object)wrapped;
+        (hook._bucket, hook._prefix, hook._action) = (bucket, prefix, action);
+        return wrapped;
+    }
+
+    protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
+    {
+        if (targetMethod!.Name == "PutAsync" && args is [string key, ..] && key.StartsWith(_prefix, StringComparison.Ordinal)
+            && Interlocked.Exchange(ref _action, null) is { } action)
+        {
+            Task.Run(action).GetAwaiter().GetResult();
+        }
+
+        return targetMethod.Invoke(_bucket, BindingFlags.DoNotWrapExceptions, null, args, null);
+    }
+}
