@@ -25,19 +25,12 @@ internal readonly record struct Amendments(Ballot Tags, Ballot Acl, Ballot Reten
 
     /// <summary>Merges a record that has these times with another copy of it, one property at a time.</summary>
     /// <returns>The record and its times. The times equal these if the other copy has nothing new.</returns>
-    public (VersionRecord Record, Amendments Times) Merge(VersionRecord own, Amendments times, VersionRecord other)
-    {
-        bool takesRetention = Rank(other.Fields.Retention, times.Retention).CompareTo(Rank(own.Fields.Retention, Retention)) > 0;
-        RecordFields fields = own.Fields;
-        fields = times.Acl > Acl ? fields.WithAcl(other.Fields.Acl) : fields;
-        fields = takesRetention ? fields.WithRetention(other.Fields.Retention) : fields;
-        fields = times.LegalHold > LegalHold ? fields.WithLegalHold(other.Fields.LegalHold) : fields;
-        VersionRecord merged = times.Tags > Tags
-            ? own with { Fields = fields, Tags = other.Tags, Metadata = other.Metadata }
-            : own with { Fields = fields };
-        return (merged, new Amendments(
-            Max(Tags, times.Tags), Max(Acl, times.Acl), takesRetention ? times.Retention : Retention, Max(LegalHold, times.LegalHold)));
-    }
+    public (VersionRecord Record, Amendments Times) Merge(VersionRecord own, Amendments times, VersionRecord other) =>
+        RankFirstLocks(own.Fields, times, other.Fields).MergeRanked(own, times.RankFirstLocks(other.Fields, this, own.Fields), other);
+
+    /// <summary>Ranks the tags of an import by its time, so that they replace those of an earlier import, and no change.</summary>
+    public Amendments RankFirstTags(Amendments times, DateTimeOffset imported) =>
+        Tags == default && times.Tags.Clock == 0 ? this with { Tags = BelowChanges(imported) } : this;
 
     /// <summary>Returns the ranks of the locks in a record that has these times.</summary>
     public LockRanks RankLocks(RecordFields fields) => new(Rank(fields.Retention, Retention).Effective, Retention, LegalHold);
@@ -52,6 +45,33 @@ internal readonly record struct Amendments(Ballot Tags, Ballot Acl, Ballot Reten
         {
             writer.Ballot(time);
         }
+    }
+
+    private static Ballot BelowChanges(DateTimeOffset rank) => new(0, (ulong)Math.Max(1, rank.ToUnixTimeMilliseconds()));
+
+    /// <summary>Two sites can import one version with different locks. The stronger lock then counts, until a client changes it.</summary>
+    private Amendments RankFirstLocks(RecordFields own, Amendments times, RecordFields other) => this with
+    {
+        Retention = Retention == default && times.Retention.Clock == 0 && own.Retention is { } first && first != other.Retention
+            ? BelowChanges(first.Until)
+            : Retention,
+        LegalHold = LegalHold == default && times.LegalHold == default && own.LegalHold == true && other.LegalHold != true
+            ? BelowChanges(DateTimeOffset.UnixEpoch)
+            : LegalHold,
+    };
+
+    private (VersionRecord Record, Amendments Times) MergeRanked(VersionRecord own, Amendments times, VersionRecord other)
+    {
+        bool takesRetention = Rank(other.Fields.Retention, times.Retention).CompareTo(Rank(own.Fields.Retention, Retention)) > 0;
+        RecordFields fields = own.Fields;
+        fields = times.Acl > Acl ? fields.WithAcl(other.Fields.Acl) : fields;
+        fields = takesRetention ? fields.WithRetention(other.Fields.Retention) : fields;
+        fields = times.LegalHold > LegalHold ? fields.WithLegalHold(other.Fields.LegalHold) : fields;
+        VersionRecord merged = times.Tags > Tags
+            ? own with { Fields = fields, Tags = other.Tags, Metadata = other.Metadata }
+            : own with { Fields = fields };
+        return (merged, new Amendments(
+            Max(Tags, times.Tags), Max(Acl, times.Acl), takesRetention ? times.Retention : Retention, Max(LegalHold, times.LegalHold)));
     }
 
     /// <summary>

@@ -52,7 +52,7 @@ public sealed record SharedWrite
     /// <summary>This write with what another copy of it has changed later; this very instance where that is nothing.</summary>
     internal SharedWrite With(SharedWrite? copy)
     {
-        if (copy is null || copy.Amended == Amended)
+        if (copy is null)
         {
             return this;
         }

@@ -28,6 +28,10 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
     private readonly SlotName _name = request.State.Name;
     private readonly List<StagedWrite> _staged = [];
     private readonly HashSet<(Ballot Birth, Amendments Amended)> _logged = [];
+
+    /// <summary>Losers that only this site has and cannot read. They stay in its conflict log, and do not take the winner's place.</summary>
+    private readonly HashSet<Ballot> _unreadable = [];
+
     private SlotState _incoming = request.State;
     private long _drops = request.Drops;
     private MergeOutcome _outcome;
@@ -159,6 +163,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
     private async ValueTask<MutationDecision> DecideAsync(BucketDescription? bucket, RegisterValue? value, CancellationToken token)
     {
         HeldSlot held = await reader.CompleteAsync(bucket, _name, value, token); // (1)
+        held = _unreadable.Aggregate(held, static (rest, birth) => rest.WithoutHidden(birth));
         SiteIdentity site = await records.DemandAsync(token);
         if (_incoming.Writes.Count > 0 && site.Drops != _drops)
         {
@@ -170,7 +175,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
             return Stop(MergeOutcome.Contradiction);
         }
 
-        SlotState merged = held.State.Merge(_incoming);
+        SlotState merged = held.RankImport(site.Id, _incoming).Merge(_incoming);
         if (site.HasOnlyOwnWrites && merged.Vector.Latest.Any(write => write.Site != site.Id))
         {
             return Later(async later => await records.ChangeAsync(known => known! with { HasOnlyOwnWrites = false }, later));
@@ -286,7 +291,11 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
         _used = _staged.Find(staged => staged.Birth == shown.Id.Birth && staged.Register == register);
         return _used is not null ? MutationDecision.Accept(_used.DraftOf(_name.Slot, shown, lineage))
             : MustWaitFor(shown) ? Stop(MergeOutcome.BodyMissing)
-            : Later(async token => await StageAsync(register, shown, token));
+            : Later(async token =>
+            {
+                bool isOnlyHere = _incoming.Find(shown.Id.Birth) is null;
+                _unreadable.UnionWith(await StageAsync(register, shown, token) is null && isOnlyHere ? [shown.Id.Birth] : []);
+            });
     }
 
     private static RegisterDraft Amend(HeldWrite present, SharedWrite write, Lineage lineage)

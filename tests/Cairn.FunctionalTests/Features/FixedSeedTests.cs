@@ -29,4 +29,8 @@ public sealed class FixedSeedTests
     /// <summary>A site is restored without its conflict log, and a client deletes a winner there before the sites meet.</summary>
     [Fact]
     public Task A_delete_at_a_restored_site_does_not_reveal_the_loser_of_a_conflict() => new FeatureSweep().RunAsync([12002532]);
+
+    /// <summary>A filter excludes the loser of a conflict, its site loses the data, and the other site deletes the winner.</summary>
+    [Fact]
+    public Task A_lost_loser_of_a_conflict_does_not_hold_up_the_delete_of_the_winner() => new FeatureSweep().RunAsync([18000248]);
 }

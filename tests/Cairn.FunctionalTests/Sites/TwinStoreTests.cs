@@ -1,11 +1,13 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Security.Cryptography;
+using System.Text;
 using System.Xml.Linq;
 using Cairn.Client.Admin.Sites;
 using Cairn.Client.S3;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Recovery;
+using Cairn.FunctionalTests.Replication;
 using Cairn.Migration;
 using Cairn.Migration.Runs;
 using Cairn.Migration.Servers;
@@ -68,25 +70,63 @@ public sealed class TwinStoreTests : IDisposable
         await source.Client.PutObjectAsync("files", "photo", content, Token);
         await north.JoinAsync(north);
         await south.JoinAsync(north);
-        Assert.True((await MigrateAsync()).IsComplete);
+        Assert.True((await MigrateAsync(source, north)).IsComplete);
         await SettleAsync(north, south);
 
         await Task.WhenAll(north.StopAsync(), south.StopAsync());
         north.LoseLargestShard();
         await north.StartAsync();
-        Assert.False((await MigrateAsync()).IsComplete);
+        Assert.False((await MigrateAsync(source, north)).IsComplete);
 
         await south.StartAsync();
         await SettleAsync(north, south);
         Assert.Equal(content, (await south.AsRoot().GetAsync("/files/photo")).Body);
-        await AwaitAsync(async () => (await MigrateAsync()).IsComplete);
+        await AwaitAsync(async () => (await MigrateAsync(source, north)).IsComplete);
         Assert.Equal(content, (await north.AsRoot().GetAsync("/files/photo")).Body);
+    }
 
-        async Task<MigrationReport> MigrateAsync()
+    [Fact]
+    public async Task Sites_that_have_imported_different_tags_and_locks_agree()
+    {
+        await using SmallStore source = await SmallStore.StartInMemoryAsync();
+        await using TestSite north = new("north"), south = new("south");
+        await Task.WhenAll(north.StartAsync(), south.StartAsync());
+        await source.Client.CreateBucketAsync("files", Token);
+        await ReplicatedPair.SetAsync(source, "versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
+        await ReplicatedPair.SetAsync(
+            source, "object-lock", "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>");
+        await ReplicatedPair.PutAsync(source, "photo", "content");
+        await AmendAsync("first", "ON", 2050);
+        Assert.True((await MigrateAsync(source, north)).IsComplete);
+        await AmendAsync("second", "OFF", 2060);
+        Assert.True((await MigrateAsync(source, south)).IsComplete);
+
+        await north.JoinAsync(north);
+        await south.JoinAsync(north);
+        await SettleAsync(north, south);
+        await SettleAsync(north, south);
+
+        foreach (TestSite site in (TestSite[])[north, south])
         {
-            MigrationOptions options = new() { RetryDelay = TimeSpan.Zero };
-            using S3Source reader = new(source.Options, options);
-            return await Migrator.RunAsync(reader, OptionsOf(north), options, new SilentMigration(), Token);
+            RawResponse photo = await site.AsRoot().GetAsync("/files/photo");
+            Assert.Equal("ON", photo.Header("x-amz-object-lock-legal-hold"));
+            Assert.StartsWith("2060", photo.Header("x-amz-object-lock-retain-until-date"), StringComparison.Ordinal);
+            Assert.Contains("second", (await site.AsRoot().GetAsync("/files/photo", "tagging")).Text, StringComparison.Ordinal);
+        }
+
+        async Task AmendAsync(string tag, string hold, int year)
+        {
+            (string Name, string Document)[] changes =
+            [
+                ("tagging", $"<Tagging><TagSet><Tag><Key>a</Key><Value>{tag}</Value></Tag></TagSet></Tagging>"),
+                ("legal-hold", $"<LegalHold><Status>{hold}</Status></LegalHold>"),
+                ("retention", $"<Retention><Mode>GOVERNANCE</Mode><RetainUntilDate>{year}-01-01T00:00:00Z</RetainUntilDate></Retention>"),
+            ];
+            foreach ((string name, string document) in changes)
+            {
+                S3Request request = new(HttpMethod.Put, "files", "photo") { Body = Encoding.UTF8.GetBytes(document) };
+                using HttpResponseMessage response = await source.Client.SendRequestAsync(request.With(name, ""), Token);
+            }
         }
     }
 
@@ -157,6 +197,13 @@ public sealed class TwinStoreTests : IDisposable
     }
 
     /// <summary>Each member of a federation applies a file and writes an object while the other one is stopped.</summary>
+    private static async Task<MigrationReport> MigrateAsync(SmallStore source, TestSite site)
+    {
+        MigrationOptions options = new() { RetryDelay = TimeSpan.Zero };
+        using S3Source reader = new(source.Options, options);
+        return await Migrator.RunAsync(reader, OptionsOf(site), options, new SilentMigration(), Token);
+    }
+
     private static async Task ApplyApartAsync(TestSite north, string northFile, TestSite south, string southFile)
     {
         await north.JoinAsync(north);
