@@ -69,7 +69,7 @@ internal sealed partial class BucketRestore
     private SavedVersion? FindWanted(KeyPair pair) =>
         pair.Saved.LastOrDefault(version => version.IsThereAt(options.Time)) is { IsDeleteMarker: false } saved ? saved : null;
 
-    /// <summary>Gives a root that already matches the backup another ETag. It is JSON, so a line break does not change its meaning.</summary>
+    /// <summary>Gives a root that matches the backup another ETag. It is JSON, so a line break does not change its meaning.</summary>
     private async Task FenceAsync(string key, SavedVersion version, CancellationToken cancellationToken)
     {
         if (ConsistentCopy.IsRoot(key) && _fencedRoots.Contains(key))

@@ -29,7 +29,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
     private readonly List<StagedWrite> _staged = [];
     private readonly HashSet<(Ballot Birth, Amendments Amended)> _logged = [];
 
-    /// <summary>Losers that only this site has and cannot read. They stay in its conflict log, and do not take the winner's place.</summary>
+    /// <summary>Losers that only this site has and cannot read. They stay in its conflict log, even if the winner goes.</summary>
     private readonly HashSet<Ballot> _unreadable = [];
 
     private SlotState _incoming = request.State;

@@ -3,7 +3,7 @@ using System.Reflection;
 namespace Cairn.FunctionalTests.Hosting;
 
 /// <summary>Wraps a bucket, and runs an action just before the first <c>PutAsync</c> of a key that has a prefix.</summary>
-internal class PutHook : DispatchProxy
+public class PutHook : DispatchProxy
 {
     private object _bucket = null!;
     private string _prefix = "";

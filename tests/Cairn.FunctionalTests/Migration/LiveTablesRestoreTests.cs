@@ -9,7 +9,6 @@ using Cairn.Client.S3;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.Hosting;
 using Cairn.Tables.Catalog;
-using Cairn.Tables.Core;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Service;
