@@ -73,6 +73,13 @@ internal sealed partial class BucketBackupFeature : Feature
         bool hasSettings = Run.Chance(50);
         string[] flags = [.. removes ? ["--remove", "--allow-empty-source"] : (string[])[], .. hasSettings ? ["--settings"] : (string[])[]];
 
+        // If both sites restored an object in one second, a listing could not tell the two writes apart.
+        await Task.WhenAll(
+            from store in Run.AllStores
+            where store != target
+            from current in saved.CurrentObjects
+            select ClientWrite.AwaitNewSecondAsync(store, current.Key, current.Write));
+
         // A client could write at any moment of the restore, so the default retention must apply before each of its writes.
         bool isLifted = false;
         BucketReader reader = new(Run, target, FeatureRun.Bucket);
