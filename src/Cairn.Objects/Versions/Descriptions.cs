@@ -45,6 +45,7 @@ internal static class Descriptions
             LastModified = RecordDates.GetCreated(value),
             Birth = value.Birth,
             Written = RecordDates.GetChanged(value),
+            WrittenUnder = VersionRecordCodec.GetWritten(value),
             WrittenBeforeRewrite = RecordDates.FindClientChanged(value),
             WrittenAfterBirth = RecordDates.FindLateWrite(value),
             Size = head.Size,

@@ -35,7 +35,7 @@ public sealed record ObjectDescription
     /// <summary>When its record was last written: with the version, for other tags or locks, or by a drain or healing.</summary>
     public DateTimeOffset Written { get; init; }
 
-    /// <summary>The ballot of that write, by which the change log names it. Listings leave it out.</summary>
+    /// <summary>The ballot of that write, by which the change log names it.</summary>
     public Ballot WrittenUnder { get; init; }
 
     /// <summary>The former value of Written if the last write was a key rotation or a transition, and otherwise null.</summary>
