@@ -129,6 +129,39 @@ public sealed class SiteScenarioTests
     });
 
     [Fact]
+    public void Delayed_messages_of_a_site_that_stops_do_not_make_it_active_again() => Run(2, async (all, a, b) =>
+    {
+        for (int round = 0; round < 10; round++)
+        {
+            all.Network.Faults.Quality = new LinkQuality { Jitter = TimeSpan.FromMilliseconds(900) };
+            await all.World.DelayAsync(TimeSpan.FromSeconds(3));
+            Task draining = a.AskAsync(async (_, site) =>
+            {
+                await site.DrainAsync(TimeSpan.Zero);
+                return true;
+            });
+            List<SiteState> states = [];
+            for (int step = 0; step < 500; step++)
+            {
+                await all.World.DelayAsync(TimeSpan.FromMilliseconds(10));
+                states.Add(await StateOfOtherAsync(b));
+            }
+
+            await draining;
+            await a.StopAsync();
+            Assert.Equal([SiteState.Leaving], states.SkipWhile(state => state == SiteState.Active).Distinct());
+
+            // After a restart with a clock that went back, new messages look delayed too.
+            a.Skew -= TimeSpan.FromSeconds(round == 0 ? 30 : 0);
+            all.Network.Faults.Clear();
+            await all.StartAsync();
+            await all.AwaitAsync(async () => await StateOfOtherAsync(b) == SiteState.Active, () => "The site does not become active.");
+        }
+
+        static async Task<SiteState> StateOfOtherAsync(SimSite site) => (await SimFederation.StatusOfAsync(site)).Others[0].State;
+    });
+
+    [Fact]
     public void Site_that_leaves_waits_for_its_last_write_whatever_the_heartbeat_is() => Run(
         2,
         async (all, a, b) =>

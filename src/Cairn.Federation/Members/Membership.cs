@@ -154,7 +154,8 @@ internal sealed class Membership(SiteContext site) : ISharedItems
         }
 
         TimeSpan lead = greeting.Now - site.Time.GetUtcNow();
-        _heard[from.Id] = (greeting, site.Time.GetTimestamp(), lead);
+        (Greeting, long, TimeSpan) heard = (greeting, site.Time.GetTimestamp(), lead);
+        _heard.AddOrUpdate(from.Id, heard, (_, last) => IsOvertaken(greeting, last.Greeting, last.Heard) ? last : heard);
         if (greeting.Receipt is { Problems: not null, LocalBuckets: not null } receipt)
         {
             _receipts[from.Id] = (receipt, site.Time.GetTimestamp());
@@ -195,6 +196,11 @@ internal sealed class Membership(SiteContext site) : ISharedItems
             ? (ItemOutcome.Done, SharedItem.Of(content).Fingerprint)
             : (ItemOutcome.Postponed, null);
     }
+
+    // Messages travel on several connections, and nothing follows the last one to correct a late arrival. The age is limited, because
+    // the site may start again with a clock that went back.
+    private bool IsOvertaken(Greeting greeting, Greeting last, long heard) =>
+        last.IsLeaving && greeting.Now < last.Now && site.Time.GetElapsedTime(heard) < site.Options.FailureAfter;
 
     // Greetings take precedence, because the change that raises a version in the roster may itself have a future stamp.
     private bool IsOlder(SiteMember member) =>
