@@ -17,7 +17,7 @@ internal sealed record HeldSlot(HeldWrite? Shown, IReadOnlyList<HeldWrite> Hidde
     public HeldSlot WithoutHidden(Ballot birth) => !Hidden.Any(held => held.Value.Birth == birth) ? this : this with
     {
         Hidden = [.. Hidden.Where(held => held.Value.Birth != birth)],
-        State = State with { Writes = [.. State.Writes.Where(write => write.Id.Birth != birth)], Vector = State.Vector.Without(birth) },
+        State = State.Without(birth),
     };
 
     /// <summary>Returns the state to merge with another. It ranks the tags of this site's import if another import has others.</summary>

@@ -82,9 +82,12 @@ public sealed record SlotState(SlotName Name)
         : new SlotState(Name);
 
     /// <summary>Returns the state of a site that has never seen these of the hidden writes.</summary>
-    public SlotState WithoutHidden(Func<SharedWrite, bool> isWithheld) => Writes.Skip(1).Where(isWithheld).Aggregate(
-        this,
-        (state, write) => state with { Writes = [.. state.Writes.Except([write])], Vector = state.Vector.Without(write.Id.Birth) });
+    public SlotState WithoutHidden(Func<SharedWrite, bool> isWithheld) =>
+        Writes.Skip(1).Where(isWithheld).Aggregate(this, static (state, write) => state.Without(write.Id.Birth));
+
+    /// <summary>Returns the state of a site that has never seen one write.</summary>
+    internal SlotState Without(Ballot birth) =>
+        this with { Writes = [.. Writes.Where(write => write.Id.Birth != birth)], Vector = Vector.Without(birth) };
 
     /// <summary>Merging the other state into this one would change nothing.</summary>
     public bool Includes(SlotState other)

@@ -196,7 +196,6 @@ public sealed class TwinStoreTests : IDisposable
             """;
     }
 
-    /// <summary>Each member of a federation applies a file and writes an object while the other one is stopped.</summary>
     private static async Task<MigrationReport> MigrateAsync(SmallStore source, TestSite site)
     {
         MigrationOptions options = new() { RetryDelay = TimeSpan.Zero };
@@ -204,6 +203,7 @@ public sealed class TwinStoreTests : IDisposable
         return await Migrator.RunAsync(reader, OptionsOf(site), options, new SilentMigration(), Token);
     }
 
+    /// <summary>Each member of a federation applies a file and writes an object while the other one is stopped.</summary>
     private static async Task ApplyApartAsync(TestSite north, string northFile, TestSite south, string southFile)
     {
         await north.JoinAsync(north);
