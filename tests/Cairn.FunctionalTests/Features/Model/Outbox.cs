@@ -18,8 +18,8 @@ internal sealed class Outbox
     /// <summary>The new versions that have not been sent.</summary>
     private readonly HashSet<S3ListedVersion> _owed = [];
 
-    /// <summary>The versions that have been sent. One that a migration imports again is not owed a second time.</summary>
-    private readonly HashSet<S3ListedVersion> _delivered = [];
+    /// <summary>The owed versions that a target has received. One that a migration imports again is not owed to it twice.</summary>
+    private readonly HashSet<(string? Arn, S3ListedVersion Version)> _delivered = [];
 
     /// <summary>The replicas that the target has received, each with the ARN under which it was sent.</summary>
     private readonly Dictionary<S3ListedVersion, string?> _sent = [];
@@ -77,7 +77,7 @@ internal sealed class Outbox
         }
 
         _edited.UnionWith(difference.Keys);
-        _owed.UnionWith(difference.Added.Where(IsSent).Select(added => added.Listed).Except(_delivered));
+        _owed.UnionWith(difference.Added.Where(IsSent).Select(added => added.Listed).Where(own => !_delivered.Contains((Arn, own))));
         foreach (string key in difference.Keys)
         {
             SeenVersion? current = difference.After.FindCurrent(key);
@@ -115,6 +115,7 @@ internal sealed class Outbox
             Arn = arn;
             IsRestored = true;
             Forget();
+            _delivered.Clear();
             _changed.UnionWith(FeatureRun.Keys);
             _edited.UnionWith(FeatureRun.Keys);
             _newer = target.CurrentObjects
@@ -151,7 +152,8 @@ internal sealed class Outbox
     public void CheckDelivery(BucketView source, Difference target, Outbox reverse, ICollection<string> named)
     {
         Array.ForEach(target.Added, added => _sent[added.Listed] = Arn);
-        _delivered.UnionWith(target.Added.SelectMany(added => source[added.Key].Where(added.IsCopyOf)).Select(own => own.Listed));
+        _delivered.UnionWith(
+            target.Added.SelectMany(added => source[added.Key].Where(Owes).Where(added.IsCopyOf)).Select(own => (Arn, own.Listed)));
         _sentWrites.UnionWith(target.Added.Select(added => (added.Key, added.Write)));
         foreach (SeenVersion newer in _newer.Values.Where(newer => target.Before.FindCurrent(newer.Key)?.Listed == newer.Listed))
         {
