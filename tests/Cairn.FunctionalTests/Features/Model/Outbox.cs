@@ -18,7 +18,7 @@ internal sealed class Outbox
     /// <summary>The new versions that have not been sent.</summary>
     private readonly HashSet<S3ListedVersion> _owed = [];
 
-    /// <summary>The owed versions that a target has received. One that a migration imports again is not owed to it twice.</summary>
+    /// <summary>The versions that a target has received. One that a migration imports again is not owed to it twice.</summary>
     private readonly HashSet<(string? Arn, S3ListedVersion Version)> _delivered = [];
 
     /// <summary>The replicas that the target has received, each with the ARN under which it was sent.</summary>
@@ -152,8 +152,14 @@ internal sealed class Outbox
     public void CheckDelivery(BucketView source, Difference target, Outbox reverse, ICollection<string> named)
     {
         Array.ForEach(target.Added, added => _sent[added.Listed] = Arn);
-        _delivered.UnionWith(
-            target.Added.SelectMany(added => source[added.Key].Where(Owes).Where(added.IsCopyOf)).Select(own => (Arn, own.Listed)));
+        foreach (SeenVersion added in target.Added)
+        {
+            // Equal versions cannot be told apart at the target, so they count only if all of them have arrived.
+            SeenVersion[] equal = [.. source[added.Key].Where(added.IsCopyOf)];
+            _delivered.UnionWith(equal.Where(own => target.Added.Count(copy => copy.IsCopyOf(own)) >= equal.Length)
+                .Select(own => (Arn, own.Listed)));
+        }
+
         _sentWrites.UnionWith(target.Added.Select(added => (added.Key, added.Write)));
         foreach (SeenVersion newer in _newer.Values.Where(newer => target.Before.FindCurrent(newer.Key)?.Listed == newer.Listed))
         {
