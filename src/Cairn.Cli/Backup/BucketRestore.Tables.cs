@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
 using Cairn.Backup;
 using Cairn.Backup.Format;
 using Cairn.Backup.Runs;
@@ -12,16 +13,25 @@ namespace Cairn.Cli.Backup;
 /// <summary>The precautions for a tables bucket whose tables are flushed during the restore. They do not affect other buckets.</summary>
 /// <remarks>
 /// Steps: (1) restore the logs; (2) restore the roots; (3) write those log objects again that a flush has deleted meanwhile, because
-/// the newer root counted them as flushed; (4) restore the files.
-/// Concurrency: a flush reads the root, checks that its log objects exist, and commits unless the root's ETag has changed. If (1)
-/// removes a log object, (2) changes that ETag, so the flush either fails or is undone.
+/// the newer root counted them as flushed, and repeat (2) for their tables, because a flush may have passed over the gap; (4) restore
+/// the files; (5) write again what the last deletes under a newer root have hit.
+/// Concurrency: a flush reads the root, checks that the log is as it has listed it, and commits unless the root's ETag has changed.
+/// Step (2) gives a root an ETag that it has never had, so the flush either fails or is undone. Whatever deletes objects stops once
+/// it finds the restored root.
 /// </remarks>
 internal sealed partial class BucketRestore
 {
-    /// <summary>The roots of the tables from whose logs the restore removes an object.</summary>
+    private const int MaxRounds = 10;
+
+    /// <summary>The roots of the tables whose logs the restore has changed. They are written even if they match the backup.</summary>
     private readonly HashSet<string> _fencedRoots = [];
 
+    private readonly Dictionary<string, KeyPair> _savedRoots = [];
     private readonly List<KeyPair> _savedLog = [];
+
+    private static ReadOnlySpan<byte> JsonSpaces => " \t\r\n"u8;
+
+    private static string RootOf(KeyPair logObject) => StoreKeys.Roots + logObject.Key[StoreKeys.Log.Length..].Split('/')[0];
 
     private async Task RestoreInOrderAsync(IAsyncEnumerable<KeyPair> pairs, CancellationToken cancellationToken)
     {
@@ -30,53 +40,98 @@ internal sealed partial class BucketRestore
         bool hasNext = await cursor.MoveNextAsync();
         await Parallel.ForEachAsync(TakeAsync(key => string.CompareOrdinal(key, StoreKeys.Roots) < 0), workers, RestoreAsync); // (1)
         await Parallel.ForEachAsync(TakeAsync(key => key.StartsWith(StoreKeys.Roots, StringComparison.Ordinal)), workers, RestoreAsync);
-        if (_savedLog.Count > 0 && progress.FailureCount == 0)
-        {
-            HashSet<string> present = [.. await target.ListCurrentKeysAsync(StoreKeys.Log, cancellationToken)]; // (3)
-            IEnumerable<KeyPair> deleted = _savedLog.Where(pair => !present.Contains(pair.Key));
-            await Parallel.ForEachAsync(deleted.Select(pair => pair with { Listed = [] }), workers, RestoreAsync);
-        }
-
+        await CompleteLogsAsync(workers); // (3)
         await Parallel.ForEachAsync(TakeAsync(_ => true), workers, RestoreAsync); // (4)
 
         async IAsyncEnumerable<KeyPair> TakeAsync(Predicate<string> belongs)
         {
             for (; hasNext && belongs(cursor.Current.Key); hasNext = await cursor.MoveNextAsync())
             {
-                NoteLogObject(cursor.Current);
+                NoteTableObject(cursor.Current);
                 yield return cursor.Current;
             }
         }
     }
 
-    private void NoteLogObject(KeyPair pair)
+    private async Task CompleteLogsAsync(ParallelOptions workers)
     {
-        if (!options.IsApplied || options.WithVersions || !pair.Key.StartsWith(StoreKeys.Log, StringComparison.Ordinal))
+        for (int round = 0; _savedLog.Count > 0 && progress.FailureCount == 0; round++)
+        {
+            HashSet<string> present = [.. await target.ListCurrentKeysAsync(StoreKeys.Log, workers.CancellationToken)];
+            KeyPair[] deleted = [.. _savedLog.Where(pair => !present.Contains(pair.Key)).Select(pair => pair with { Listed = [] })];
+            HashSet<string> roots = [.. deleted.Select(RootOf)];
+            _savedLog.RemoveAll(pair => !roots.Contains(RootOf(pair)));
+            _fencedRoots.UnionWith(roots);
+            await Parallel.ForEachAsync(deleted, workers, RestoreAsync);
+            await Parallel.ForEachAsync(roots.Where(_savedRoots.ContainsKey).Select(root => _savedRoots[root]), workers, RestoreAsync);
+            foreach (string root in round == MaxRounds ? roots : [])
+            {
+                progress.Fail(root, "Flushes keep deleting the restored log of this table. Stop its writers, and repeat the restore.");
+            }
+        }
+    }
+
+    // (5) An object that was rightly deleted under the restored root does no harm. Readers skip it, and it is deleted again.
+    private async Task RestoreDeletedAsync(IAsyncEnumerable<KeyPair> pairs, CancellationToken cancellationToken)
+    {
+        if (_savedRoots.Count > 0 && progress.FailureCount == 0)
+        {
+            string[] folders = [StoreKeys.Log, StoreKeys.Roots, StoreKeys.Tables];
+            IAsyncEnumerable<KeyPair> deleted = pairs.Where(pair => pair.Listed is not [.., { IsDeleteMarker: false }]
+                && FindWanted(pair.Saved) is not null && folders.Any(folder => pair.Key.StartsWith(folder, StringComparison.Ordinal)));
+            await Parallel.ForEachAsync(deleted, BackupWorkers.InParallel(cancellationToken), RestoreAsync);
+        }
+    }
+
+    private void NoteTableObject(KeyPair pair)
+    {
+        bool isLog = pair.Key.StartsWith(StoreKeys.Log, StringComparison.Ordinal);
+        if (!options.IsApplied || options.WithVersions || !(isLog || ConsistentCopy.IsRoot(pair.Key)))
         {
             return;
         }
 
-        if (FindWanted(pair) is not null)
+        bool isSaved = FindWanted(pair.Saved) is not null;
+        if (isSaved && isLog)
         {
             _savedLog.Add(pair);
         }
-        else if (options.MayRemove && pair.Listed is [.., { IsDeleteMarker: false }])
+        else if (isSaved)
         {
-            _fencedRoots.Add(StoreKeys.Roots + pair.Key[StoreKeys.Log.Length..].Split('/')[0]);
+            _savedRoots.Add(pair.Key, pair);
+        }
+        else if (isLog && options.MayRemove && pair.Listed is [.., { IsDeleteMarker: false }])
+        {
+            _fencedRoots.Add(RootOf(pair));
         }
     }
 
-    private SavedVersion? FindWanted(KeyPair pair) =>
-        pair.Saved.LastOrDefault(version => version.IsThereAt(options.Time)) is { IsDeleteMarker: false } saved ? saved : null;
-
-    /// <summary>Gives a root that matches the backup another ETag. It is JSON, so a line break does not change its meaning.</summary>
-    private async Task FenceAsync(string key, SavedVersion version, CancellationToken cancellationToken)
+    /// <summary>A root is JSON, so random spaces at its end give it a new ETag and the same meaning.</summary>
+    /// <returns>Whether the root already matches the backup.</returns>
+    private async Task<bool> RestoreRootAsync(KeyPair pair, SavedVersion version, CancellationToken cancellationToken)
     {
-        if (ConsistentCopy.IsRoot(key) && _fencedRoots.Contains(key))
+        const int Spaces = 24;
+        byte[][] blocks = await BackupCheck.ReadAsync(archive, version, progress, cancellationToken).ToArrayAsync(cancellationToken);
+        byte[] saved = [.. blocks.SelectMany(block => block).ToArray().AsSpan().TrimEnd(JsonSpaces)];
+        byte[]? present = await ReadTableFileAsync(pair.Key, cancellationToken);
+        bool isFenced = _fencedRoots.Contains(pair.Key);
+        if (!isFenced && present is not null && present.AsSpan().TrimEnd(JsonSpaces).SequenceEqual(saved)
+            && pair.Listed is [.., { IsDeleteMarker: false } listed] && await HasHeadersAsync(listed, version, cancellationToken))
         {
-            IAsyncEnumerable<byte[]> blocks = BackupCheck.ReadAsync(archive, version, progress, cancellationToken).Append([(byte)'\n']);
-            await target.PutAsync(key, HeadersOf(version with { Checksum = null }), version.Size + 1, blocks, cancellationToken);
+            return true;
         }
+
+        if (!options.IsApplied || (present is null && !isFenced))
+        {
+            await WriteAsync(pair, version, cancellationToken);
+            return false;
+        }
+
+        byte[][] content = [saved, RandomNumberGenerator.GetItems(JsonSpaces, Spaces)];
+        await target.PutAsync(
+            pair.Key, HeadersOf(version with { Checksum = null }), saved.Length + Spaces, content.ToAsyncEnumerable(), cancellationToken);
+        progress.AddVersion();
+        return false;
     }
 
     /// <summary>Leaves out the files that a writer of a table may be about to commit.</summary>
@@ -88,7 +143,7 @@ internal sealed partial class BucketRestore
         await foreach (KeyPair pair in pairs.WithCancellation(cancellationToken))
         {
             S3ListedVersion? present = pair.Listed is [.., { IsDeleteMarker: false } listed] ? listed : null;
-            if (FindWanted(pair) is { } saved)
+            if (FindWanted(pair.Saved) is { } saved)
             {
                 await leftovers.NoteSavedAsync(pair.Key, present is not null && present.ETag != saved.ETag, cancellationToken);
             }

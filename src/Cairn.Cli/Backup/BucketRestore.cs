@@ -6,6 +6,7 @@ using Cairn.Cli.Backup.Buckets;
 using Cairn.Cli.Output;
 using Cairn.Client.S3;
 using Cairn.Client.Settings;
+using Cairn.Tables.Backups;
 
 namespace Cairn.Cli.Backup;
 
@@ -79,19 +80,22 @@ internal sealed partial class BucketRestore(BucketArchive archive, IBucket targe
             await restored.PrepareAsync(needsVersioning, cancellationToken);
         }
 
-        IAsyncEnumerable<KeyPair> pairs = KeyPair.JoinAsync(
-            new Catalogue(archive, run.Layers).ReadAsync(options.Prefix, cancellationToken)
-                .Select(history => history with { Key = options.NewPrefix + history.Key[options.Prefix.Length..] })
-                .Where(history => history.Key.Length > 0),
-            exists ? target.ListAsync(options.NewPrefix, isFewWanted: false, cancellationToken) : AsyncEnumerable.Empty<S3ListedVersion>(),
-            cancellationToken);
+        IAsyncEnumerable<KeyPair> pairs = PairAsync(run, exists, cancellationToken);
         await RestoreInOrderAsync(options.MayRemove ? SkipLeftoversAsync(pairs, cancellationToken) : pairs, cancellationToken);
+        await (exists ? RestoreDeletedAsync(PairAsync(run, exists, cancellationToken), cancellationToken) : Task.CompletedTask);
 
         if (setsUp)
         {
             await restored.FinishAsync(cancellationToken);
         }
     }
+
+    private IAsyncEnumerable<KeyPair> PairAsync(BackupRun run, bool exists, CancellationToken cancellationToken) => KeyPair.JoinAsync(
+        new Catalogue(archive, run.Layers).ReadAsync(options.Prefix, cancellationToken)
+            .Select(history => history with { Key = options.NewPrefix + history.Key[options.Prefix.Length..] })
+            .Where(history => history.Key.Length > 0),
+        exists ? target.ListAsync(options.NewPrefix, isFewWanted: false, cancellationToken) : AsyncEnumerable.Empty<S3ListedVersion>(),
+        cancellationToken);
 
     /// <returns>The bucket's settings at the time.</returns>
     private async Task<Dictionary<string, string>> CheckAsync(BackupRun run, CancellationToken cancellationToken)
@@ -122,9 +126,8 @@ internal sealed partial class BucketRestore(BucketArchive archive, IBucket targe
 
     private async Task RefuseEmptySourceAsync(BackupRun run, CancellationToken cancellationToken)
     {
-        bool hasObjects = await new Catalogue(archive, run.Layers).ReadAsync(options.Prefix, cancellationToken).AnyAsync(
-            history => history.Versions.LastOrDefault(version => version.IsThereAt(options.Time)) is { IsDeleteMarker: false },
-            cancellationToken);
+        bool hasObjects = await new Catalogue(archive, run.Layers).ReadAsync(options.Prefix, cancellationToken)
+            .AnyAsync(history => FindWanted(history.Versions) is not null, cancellationToken);
         if (hasObjects)
         {
             return;
@@ -150,9 +153,10 @@ internal sealed partial class BucketRestore(BucketArchive archive, IBucket targe
             }
             else if (wanted is [.., { IsDeleteMarker: false } current])
             {
-                bool isCurrent = await IsCurrentAsync(pair, current, cancellationToken);
-                Interlocked.Add(ref _equalCount, isCurrent ? 1 : 0);
-                await (isCurrent ? FenceAsync(pair.Key, current, cancellationToken) : WriteAsync(pair, current, cancellationToken));
+                bool wasCurrent = ConsistentCopy.IsRoot(pair.Key)
+                    ? await RestoreRootAsync(pair, current, cancellationToken)
+                    : await RestoreObjectAsync(pair, current, cancellationToken);
+                Interlocked.Add(ref _equalCount, wasCurrent ? 1 : 0);
             }
             else if (pair.Listed is [.., { IsDeleteMarker: false }])
             {
@@ -170,10 +174,21 @@ internal sealed partial class BucketRestore(BucketArchive archive, IBucket targe
         progress.AddKey();
     }
 
+    private SavedVersion? FindWanted(IEnumerable<SavedVersion> versions) =>
+        versions.LastOrDefault(version => version.IsThereAt(options.Time)) is { IsDeleteMarker: false } saved ? saved : null;
+
+    /// <returns>Whether the object already matches the backup.</returns>
+    private async Task<bool> RestoreObjectAsync(KeyPair pair, SavedVersion version, CancellationToken cancellationToken)
+    {
+        bool isCurrent = await IsCurrentAsync(pair, version, cancellationToken);
+        await (isCurrent ? Task.CompletedTask : WriteAsync(pair, version, cancellationToken));
+        return isCurrent;
+    }
+
     private async Task<bool> IsCurrentAsync(KeyPair pair, SavedVersion version, CancellationToken cancellationToken)
     {
         if (pair.Listed is not [.., { IsDeleteMarker: false } listed] || listed.ETag != version.ETag || listed.Size != version.Size
-            || await target.ReadAsync(listed, takeBlock: null, cancellationToken) is not { } headers || !version.HasHeaders(headers))
+            || !await HasHeadersAsync(listed, version, cancellationToken))
         {
             return false;
         }
@@ -188,6 +203,9 @@ internal sealed partial class BucketRestore(BucketArchive archive, IBucket targe
             return false;
         }
     }
+
+    private async Task<bool> HasHeadersAsync(S3ListedVersion listed, SavedVersion version, CancellationToken cancellationToken) =>
+        await target.ReadAsync(listed, takeBlock: null, cancellationToken) is { } headers && version.HasHeaders(headers);
 
     /// <summary>Reads a version to its end, and compares its bytes with the backup unless the ETags prove that they are equal.</summary>
     private async Task<bool> ReadAndCompareAsync(S3ListedVersion listed, SavedVersion version, CancellationToken cancellationToken)

@@ -101,19 +101,32 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
         return last.Select(item => item.Written + 1).Append(TimeText.ToMicroseconds(now)).Max();
     }
 
-    /// <summary>Whether the log of a table still has all these objects.</summary>
-    public async Task<bool> HasAllAsync(string id, IReadOnlyList<string> keys, CancellationToken cancellationToken) => keys.Count == 0
-        || !keys.Except((await LogEntry.ListAsync(store, StoreKeys.LogOf(id), cancellationToken)).Select(entry => entry.Key)).Any();
+    /// <summary>Whether no restore has removed one of these objects of a view, or has filled a gap before one of them.</summary>
+    public async Task<bool> IsAsListedAsync(TableView view, LogEntry[] entries, CancellationToken cancellationToken)
+    {
+        List<LogEntry> listed = await LogEntry.ListAsync(store, StoreKeys.LogOf(view.State.Id), cancellationToken);
+        var last = entries.GroupBy(entry => entry.Lane).ToDictionary(lane => lane.Key, lane => lane.Max(entry => entry.Number));
+        return !entries.ExceptBy(listed.Select(entry => entry.Key), entry => entry.Key).Any()
+            && !listed.ExceptBy(view.Listed.Select(entry => entry.Key), entry => entry.Key).Any(entry =>
+                entry.Number > view.State.Folded.GetValueOrDefault(entry.Lane) && entry.Number < last.GetValueOrDefault(entry.Lane));
+    }
 
     public LogObject Remember(LogObject item) =>
         Objects.Put(item.Identity, item, item.Content.Length + HeaderBytes + (item.Header.Kinds.Count * ColumnBytes));
 
-    /// <summary>Removes objects whose rows are in the files.</summary>
-    public Task RemoveAsync(IEnumerable<LogEntry> folded, CancellationToken cancellationToken)
+    /// <summary>Removes objects whose rows are in the files of a state.</summary>
+    public async Task RemoveAsync(TableState state, IEnumerable<LogEntry> folded, CancellationToken cancellationToken)
     {
         LogEntry[] entries = [.. folded];
         Array.ForEach(entries, entry => Objects.Remove(entry.Identity));
-        return roots.TidyAsync(entries.Select(entry => entry.Key), cancellationToken);
+        try
+        {
+            await store.DeleteUnlessRestoredAsync(state, entries.Select(entry => entry.Key), cancellationToken);
+        }
+        catch (TableException failure) when (failure.Error == TableError.Unavailable)
+        {
+            // The next flush removes them.
+        }
     }
 
     private async Task<LogObject> LoadAsync(LogEntry entry, CancellationToken cancellationToken) =>

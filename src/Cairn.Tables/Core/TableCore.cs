@@ -287,7 +287,7 @@ internal sealed class TableCore
         {
             now = await ReadFilesAsync(state, cancellationToken);
             if (state.Dropped is not null || state.HasUndone(planned) || begin(state) is not { } edit
-                || !await Log.HasAllAsync(state.Id, change.LogKeys, cancellationToken))
+                || !await change.IsValidAsync(cancellationToken))
             {
                 return null;
             }

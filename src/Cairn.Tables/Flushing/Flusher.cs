@@ -10,8 +10,8 @@ namespace Cairn.Tables.Flushing;
 /// <summary>Turns log objects into Parquet files.</summary>
 /// <remarks>
 /// Steps: (1) read the table with its log; (2) commit new columns; (3) write the files; (4) commit them together with the number and
-/// the Kafka offset that each lane has reached, unless another flush has moved one of these lanes or a restore has removed one of
-/// the objects; (5) remove the objects.
+/// the Kafka offset that each lane has reached, unless another flush has moved one of these lanes or a restore has changed their
+/// objects; (5) remove the objects.
 /// Failure: before (4) nothing has happened. After it, readers skip the objects, and the next flush removes them.
 /// </remarks>
 internal sealed class Flusher(TableCore core)
@@ -71,7 +71,7 @@ internal sealed class Flusher(TableCore core)
         await core.Log.Leftovers.RemoveAsync(view.State.Outline, view.Leftovers, cancellationToken);
         if (chosen.Count == 0)
         {
-            await core.Log.RemoveAsync(view.Folded, cancellationToken);
+            await core.Log.RemoveAsync(view.State, view.Folded, cancellationToken);
             return view.State;
         }
 
@@ -83,7 +83,8 @@ internal sealed class Flusher(TableCore core)
             SnapshotFiles older = state.Settings.HasUniqueIds ? await core.ReadFilesAsync(state, cancellationToken) : SnapshotFiles.None;
             IReadOnlyList<DataFile> files = await WriteAsync(state, rows, older.Scans, isFlush: true, cancellationToken); // (3)
             LogEntry[] entries = [.. chosen.Select(item => item.Entry)];
-            FileChange change = FileChange.Of(files) with { IsFlush = true, LogKeys = [.. entries.Select(entry => entry.Key)] };
+            FileChange change =
+                FileChange.Of(files) with { IsFlush = true, IsValidAsync = stop => core.Log.IsAsListedAsync(view, entries, stop) };
             TableCore.Rebase? rebase = state.Settings.HasUniqueIds ? _replacements.RebaseAsync : null;
             if (await core.CommitFilesAsync(state, change, Begin, rebase, cancellationToken) is not { } folded) // (4)
             {
@@ -97,7 +98,7 @@ internal sealed class Flusher(TableCore core)
                 Duration = core.Time.GetElapsedTime(began),
                 IsSuccess = true,
             });
-            await core.Log.RemoveAsync(view.Folded.Concat(entries), cancellationToken); // (5)
+            await core.Log.RemoveAsync(folded, view.Folded.Concat(entries), cancellationToken); // (5)
             return folded;
 
             MetadataEdit? Begin(TableState newest) => Advance(view, newest, chosen, maxHorizon);

@@ -9,8 +9,8 @@ internal sealed record FileChange(string Operation, IReadOnlyList<DataFile> Adde
     /// <summary>The added rows come from the log.</summary>
     public bool IsFlush { get; init; }
 
-    /// <summary>The keys of the log objects that have these rows. The change is void once a restore has removed one of them.</summary>
-    public IReadOnlyList<string> LogKeys { get; init; } = [];
+    /// <summary>Is asked before each attempt to commit, after the root was read. If it returns false, the change is void.</summary>
+    public Func<CancellationToken, Task<bool>> IsValidAsync { get; init; } = static _ => Task.FromResult(true);
 
     /// <summary>Delete files that an added one replaces.</summary>
     public IReadOnlyList<DataFile> RemovedDeletes { get; init; } = [];

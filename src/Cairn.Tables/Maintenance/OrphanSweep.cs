@@ -47,12 +47,12 @@ internal sealed class OrphanSweep(TableCore core)
                 core.Time.GetExpiryTime() - item.Modified > LeastAge && Path.GetExtension(item.Key) is ".parquet" or ".avro" or ".json")
             .Select(item => item.Key)];
         string[] confirmed = [.. orphans.Where(suspects.Contains)];
-        await core.Store.DeleteAllAsync(confirmed, cancellationToken);
+        bool isDone = await core.Store.DeleteUnlessRestoredAsync(state, confirmed, cancellationToken);
         orphans.ExceptWith(confirmed);
 
         // More suspects than the cache holds would be forgotten at once, and never deleted. The next sweeps find the rest.
         HashSet<string> kept = [.. orphans.Take((int)(core.Parts.Memory.ScaleCache(CacheBytes) / 2 / KeyBytes))];
         _last.Put(id, Tuple.Create(core.Time.GetTimestamp(), kept), (long)kept.Count * KeyBytes);
-        return confirmed.Length;
+        return isDone ? confirmed.Length : 0;
     }
 }

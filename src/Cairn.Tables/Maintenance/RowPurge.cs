@@ -23,7 +23,6 @@ internal sealed class RowPurge(TableCore core, Flusher flusher)
         + "that has not been reclaimed yet.";
 
     private const int MaxRounds = 10;
-    private const int DeletesPerCheck = 200;
 
     public async Task RunAsync(TableName name, CancellationToken cancellationToken)
     {
@@ -115,13 +114,8 @@ internal sealed class RowPurge(TableCore core, Flusher flusher)
         IEnumerable<string> unneeded = NamedFiles.FindOthers(listed, needed)
             .Concat((await TableFiles.ListOwnedAsync(core.Store, expired, cancellationToken)).Where(item => former.Contains(item.Key)))
             .Select(item => item.Key).Distinct().Where(key => Path.GetFileName(key) != TableFiles.OwnerFile);
-        foreach (string[] some in unneeded.Chunk(DeletesPerCheck))
-        {
-            // A restore of the bucket can bring back a state that needs these files.
-            Demand(await core.Roots.ReadAsync(fenced.Id, cancellationToken) ?? throw TableNames.NotFound(fenced.Name), expired);
-            await core.Store.DeleteAllAsync(some, cancellationToken); // (5)
-        }
-
+        await core.Store.DeleteUnlessRestoredAsync(expired, unneeded, cancellationToken); // (5)
+        Demand(await core.Roots.ReadAsync(fenced.Id, cancellationToken) ?? throw TableNames.NotFound(fenced.Name), expired);
         await new KeyIndexer(core).RunAsync(expired, isPurging: true, cancellationToken); // (6)
         await EndAsync(fenced, cancellationToken);
         core.Events.OnNoted($"Purged the deleted rows of the table {fenced.Name}.");

@@ -18,8 +18,12 @@ internal static class TableRemoval
             .. (await store.ListAllAsync(StoreKeys.KeysOf(table.Id), cancellationToken)).Select(item => item.Key),
             .. (await TableFiles.ListOwnedAsync(store, table, cancellationToken)).Select(item => item.Key),
         ];
-        await store.DeleteAllAsync(keys.Where(key => key != table.Root.Metadata), cancellationToken);
-        await store.DeleteAsync(StoreKeys.Roots + table.Id, cancellationToken);
+        if (!await store.DeleteUnlessRestoredAsync(table, keys.Where(key => key != table.Root.Metadata), cancellationToken)
+            || !await store.DeleteUnlessRestoredAsync(table, [StoreKeys.Roots + table.Id], cancellationToken))
+        {
+            return 0;
+        }
+
         await store.DeleteAsync(table.Root.Metadata, cancellationToken);
         return keys.Count(key => key.EndsWith(".parquet", StringComparison.Ordinal));
     }

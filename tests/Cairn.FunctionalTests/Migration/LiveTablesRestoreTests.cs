@@ -35,7 +35,7 @@ public sealed class LiveTablesRestoreTests(S3Server server) : IAsyncLifetime
 
     private IBucket Bucket => new RemoteBucket(_client, _admin, _bucket, _ => { });
 
-    private ITableStore Store => new S3TableStore(_client, _bucket);
+    private S3TableStore Store => new(_client, _bucket);
 
     /// <summary>The backup has one row in a file and one in the log.</summary>
     public async ValueTask InitializeAsync()
@@ -62,7 +62,7 @@ public sealed class LiveTablesRestoreTests(S3Server server) : IAsyncLifetime
     public async Task A_flush_does_not_commit_a_row_that_the_restore_has_removed(string prefixOfNextPut)
     {
         await WriteAsync("newer");
-        await using TableService flusher = Open(PutHook.Wrap(Store, prefixOfNextPut, () => RestoreAsync(Bucket)));
+        await using TableService flusher = Open(HookStore(prefixOfNextPut, () => RestoreAsync(Bucket)));
 
         await flusher.FlushAsync("t", Token);
 
@@ -70,15 +70,82 @@ public sealed class LiveTablesRestoreTests(S3Server server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_restored_log_object_outlives_a_flush_under_the_newer_root()
+    public async Task A_stalled_flush_does_not_take_the_restored_root_for_the_one_that_it_has_read()
+    {
+        await WriteAsync("newer");
+        await using TableService stalled = Open(HookStore(StoreKeys.Roots, async () =>
+        {
+            await _tables.FlushAsync("t", Token);
+            await RestoreAsync(Bucket);
+        }));
+
+        await stalled.FlushAsync("t", Token);
+
+        Assert.Equal(["flushed", "logged"], await ReadIdsAsync());
+    }
+
+    [Fact]
+    public async Task A_second_restore_writes_nothing()
     {
         await _tables.FlushAsync("t", Token);
+        Assert.NotEqual(0, await RestoreAsync(Bucket));
+        Assert.Equal(0, await RestoreAsync(Bucket));
+    }
 
-        await RestoreAsync(PutHook.Wrap(Bucket, StoreKeys.Roots, async () =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_restored_log_object_outlives_a_flush_under_the_newer_root(bool flushesOverItsGap)
+    {
+        await _tables.FlushAsync("t", Token);
+        IBucket bucket = CallHook.Wrap(Bucket, StoreKeys.Roots, WriteAndFlushAsync);
+
+        await RestoreAsync(flushesOverItsGap ? CallHook.Wrap(bucket, StoreKeys.Log, WriteAndFlushAsync, call: 2) : bucket);
+
+        Assert.Equal(["flushed", "logged"], await ReadIdsAsync());
+
+        async Task WriteAndFlushAsync()
         {
             await WriteAsync("meanwhile");
             await _tables.FlushAsync("t", Token);
-        }));
+        }
+    }
+
+    [Fact]
+    public async Task A_flush_does_not_pass_over_a_gap_that_was_filled_meanwhile()
+    {
+        string key = Assert.Single(await Bucket.ListCurrentKeysAsync(StoreKeys.Log, Token));
+        byte[] content = (await Store.ReadAsync(key, Token))!.Content;
+        await WriteAsync("newer");
+        await Store.DeleteAsync(key, Token);
+        await using TableService flusher =
+            Open(HookStore(StoreKeys.Tables, () => Store.PutAsync(key, content, PutCondition.None, Token)));
+
+        await flusher.FlushAsync("t", Token);
+
+        Assert.Equal(["flushed", "logged", "newer"], await ReadIdsAsync());
+    }
+
+    [Theory]
+    [InlineData(StoreKeys.Log)]
+    [InlineData(StoreKeys.Roots)]
+    [InlineData(StoreKeys.Tables)]
+    public async Task Late_deletes_do_not_damage_a_restored_table(string prefix)
+    {
+        string[] saved = await Bucket.ListCurrentKeysAsync(prefix, Token);
+        await Store.DeleteAsync((await Bucket.ListCurrentKeysAsync(StoreKeys.Tables, Token))[^1], Token);
+
+        await RestoreAsync(CallHook.Wrap(Bucket, StoreKeys.Tables, () => Task.WhenAll(saved.Select(key => Store.DeleteAsync(key, Token)))));
+
+        Assert.Equal(["flushed", "logged"], await ReadIdsAsync());
+    }
+
+    [Fact]
+    public async Task The_removal_of_a_dropped_table_stops_once_the_table_is_restored()
+    {
+        await using TableService remover = Open(HookStore(StoreKeys.Keys, () => RestoreAsync(Bucket), method: "ListAsync"));
+
+        await remover.Definitions.DropAsync("t", cascade: true, Token);
 
         Assert.Equal(["flushed", "logged"], await ReadIdsAsync());
     }
@@ -92,15 +159,20 @@ public sealed class LiveTablesRestoreTests(S3Server server) : IAsyncLifetime
         return new(new(store, new ModelEngine(store, entropy), new() { NodeId = "n" }, TimeProvider.System, entropy, new PoolWork()));
     }
 
+    private ITableStore HookStore(string prefix, Func<Task> action, string method = "PutAsync") =>
+        CallHook.Wrap<ITableStore>(Store, prefix, action, method);
+
     private async Task WriteAsync(string id) =>
         await _tables.Writes.WriteAsync("t", [new RowInput(id, null, "{\"n\":1}"u8.ToArray())], null, Token);
 
-    private async Task RestoreAsync(IBucket bucket)
+    /// <returns>The number of objects that were written.</returns>
+    private async Task<long> RestoreAsync(IBucket bucket)
     {
         BackupProgress progress = new(_ => { });
         await new BucketRestore(Archive, bucket, new() { IsApplied = true, MayRemove = true }, progress)
             .RunAsync((await Archive.FindNewestRunAsync(Token))!, Token);
         Assert.Equal(0, progress.FailureCount);
+        return progress.VersionCount;
     }
 
     private async Task<IEnumerable<string>> ReadIdsAsync()
