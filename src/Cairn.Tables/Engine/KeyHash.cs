@@ -40,7 +40,11 @@ public readonly record struct KeyHash(ulong High, uint Low) : IComparable<KeyHas
             _ when column.Rules.Type == ColumnRules.Json => null,
             "int" or "long" => $"{column.Id} long",
             "string" or "uuid" or "boolean" or "date" or "timestamp" or "timestamptz" => $"{column.Id} {column.Type}",
-            _ => ColumnTypes.FindDecimal(column.Type) is var (_, scale) ? $"{column.Id} decimal {scale}" : null,
+
+            // The engine writes no zero before the point if all digits of the type are behind it.
+            _ => ColumnTypes.FindDecimal(column.Type) is var (precision, scale)
+                ? $"{column.Id} {(precision == scale ? "fraction" : "decimal")} {scale}"
+                : null,
         });
         return parts.Length == 0 || parts.Contains(null) ? null : string.Join(',', parts);
     }

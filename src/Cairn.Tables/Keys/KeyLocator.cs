@@ -169,24 +169,27 @@ internal sealed class KeyLocator(TableEnvironment parts, ISqlEngine engine, Acti
 
         int[] outdated = [.. Enumerable.Range(0, keys.Length).Where(index => !keys[index]!.IsFor(runs))];
         KeyHash[] wanted = [.. outdated.SelectMany(index => keys[index]!.Hashes).Distinct().Order()];
-        if ((await TryFindAsync(scan.TableId, runs, wanted, cancellationToken))?.ToLookup(place => place.Hash) is not { } found)
+        if (await TryFindAsync(scan.TableId, runs, wanted, cancellationToken) is not { } places)
         {
             return null;
         }
 
+        // A key that is updated often has many places and many rows in the log, so those rows share one array.
+        var found = places.GroupBy(place => place.Hash).ToDictionary(key => key.Key, key => key.ToArray());
         foreach (int index in outdated)
         {
             KeyHash[] own = keys[index]!.Hashes;
-            LogKeys searched = new(own, new WeakReference<RunSet?>(runs), [.. own.SelectMany(hash => found[hash])]);
-            keys[index] = _logs.Put(KeyOf(scan.Log[index]), searched, (long)HashBytes * (own.Length + (2 * searched.Places.Length)));
+            Place[][] held = [.. own.Distinct().Where(found.ContainsKey).Select(hash => found[hash])];
+            long bytes = HashBytes * (own.Length + held.Sum(some => 2L * (some.Length + 1)));
+            keys[index] = _logs.Put(KeyOf(scan.Log[index]), new LogKeys(own, new WeakReference<RunSet?>(runs), held), bytes);
         }
 
-        return keys.SelectMany(known => known!.Places);
+        return keys.SelectMany(known => known!.Places).DistinctBy(some => some[0].Hash).SelectMany(some => some);
     }
 
     private readonly record struct Place(KeyHash Hash, string File, int Position);
 
-    private sealed record LogKeys(KeyHash[] Hashes, WeakReference<RunSet?> Runs, Place[] Places)
+    private sealed record LogKeys(KeyHash[] Hashes, WeakReference<RunSet?> Runs, Place[][] Places)
     {
         public bool IsFor(RunSet runs) => Runs.TryGetTarget(out RunSet? searched) && searched == runs;
     }

@@ -54,7 +54,12 @@ internal sealed class KeyIndexer(TableCore core)
         DataFile[] files = await ListFilesAsync(state, cancellationToken);
         ILookup<KeyRun?, DataFile> owned = files.ToLookup(runs.FindOwner);
         KeyRun[] unused = [.. runs.Runs.Where(run => !owned.Contains(run) || (isPurging && owned[run].Count() < run.Header.Files.Count))];
-        await core.Store.DeleteAllAsync([.. runs.Useless, .. unused.Select(run => run.Key)], cancellationToken); // (1)
+
+        // A run that cannot be opened now may hold any hash.
+        IEnumerable<string> useless = !isPurging ? runs.Useless
+            : (await core.Store.ListAllAsync(StoreKeys.KeysOf(state.Id), cancellationToken))
+                .Select(stored => stored.Key).Except(runs.Runs.Select(run => run.Key));
+        await core.Store.DeleteAllAsync([.. useless, .. unused.Select(run => run.Key)], cancellationToken); // (1)
         DataFile[] uncovered = [.. owned[null], .. unused.SelectMany(run => owned[run])];
         bool indexes = scheme.Length > 0 && NeedsIndex(uncovered);
         foreach (DataFile[] batch in indexes ? Divide(uncovered) : [])
@@ -129,26 +134,32 @@ internal sealed class KeyIndexer(TableCore core)
         string tableId, string scheme, KeyRun[] runs, ILookup<KeyRun?, DataFile> owned, CancellationToken cancellationToken)
     {
         DataFile[] files = [.. runs.SelectMany(run => owned[run])];
+        int unread = runs.Length;
         try
         {
             await WriteAsync(tableId, scheme, files, [.. runs.Select(Renumber)], cancellationToken);
         }
-        catch (InvalidDataException failure)
+        catch (Exception failure) when (failure is InvalidDataException
+            || (unread > 0 && failure is TableException { Error: TableError.Damaged or TableError.Unavailable }))
         {
-            // Which of them is damaged is unknown. The next round indexes their files again.
+            // Which of them is damaged or lost is unknown. The next round indexes their files again.
             Array.ForEach(runs, run => Catalog.NoteFailure(tableId, run.Key, failure));
         }
 
         await core.Store.DeleteAllAsync(runs.Select(run => run.Key), cancellationToken);
 
-        IAsyncEnumerable<KeyEntry[]> Renumber(KeyRun run)
+        async IAsyncEnumerable<KeyEntry[]> Renumber(KeyRun run)
         {
             HashSet<DataFile> own = new(owned[run], ReferenceEqualityComparer.Instance);
             Dictionary<string, int> kept = files.Index().Where(file => own.Contains(file.Item))
                 .DistinctBy(file => file.Item.Identity).ToDictionary(file => file.Item.Identity, file => file.Index);
             int[] numbers = [.. run.Header.Files.Select(identity => kept.GetValueOrDefault(identity, -1))];
-            return run.ReadAllAsync(core.Store, cancellationToken).Select(some =>
-                some.Where(entry => numbers[entry.File] >= 0).Select(entry => entry with { File = numbers[entry.File] }).ToArray());
+            await foreach (KeyEntry[] some in run.ReadAllAsync(core.Store, cancellationToken))
+            {
+                yield return [.. some.Where(entry => numbers[entry.File] >= 0).Select(entry => entry with { File = numbers[entry.File] })];
+            }
+
+            unread--;
         }
     }
 

@@ -64,9 +64,7 @@ public sealed class KeyIndexTests : IAsyncDisposable
     public async Task An_insert_reads_only_the_files_that_hold_its_keys(string type, string key)
     {
         string Insert(int first, int end) => $"INSERT INTO t SELECT {key}, n FROM range({first}, {end}) r(n)";
-        SqlDialect exact = new() { IsPostgres = true, HasPostgresSemantics = true };
-        await _tables.Service.Queries.QueryAsync(
-            new($"CREATE TABLE t (k {type} PRIMARY KEY, n INTEGER)", TableAccess.Full) { Dialect = exact }, default);
+        await RunExactAsync($"CREATE TABLE t (k {type} PRIMARY KEY, n INTEGER)");
         await _tables.RunAsync(Insert(0, 300), "DELETE FROM t WHERE n = 7");
         await _tables.Service.CompactAsync("t", default);
         await _tables.RunAsync("DELETE FROM t WHERE n = 8", Insert(7, 9));
@@ -113,7 +111,54 @@ public sealed class KeyIndexTests : IAsyncDisposable
         Assert.Equal("300", await owner.ReadAsync("SELECT count(*) FROM t"));
     }
 
+    [Theory]
+    [InlineData("NUMERIC(4, 4)", "NUMERIC(6, 4)", "n / 1000")]
+    [InlineData("NUMERIC(5, 4)", "NUMERIC(30, 4)", "n / 1000")]
+    [InlineData("INTEGER", "BIGINT", "n")]
+    public async Task A_widened_key_stays_unique(string type, string wider, string key)
+    {
+        await RunExactAsync($"CREATE TABLE t (k {type} PRIMARY KEY, n INTEGER)");
+        await _tables.RunAsync($"INSERT INTO t SELECT {key}, n FROM range(300) r(n)");
+        await _tables.Service.CompactAsync("t", default);
+        await RunExactAsync($"ALTER TABLE t ALTER COLUMN k TYPE {wider}");
+
+        await _tables.RefuseAsync($"INSERT INTO t SELECT {key}, n FROM range(7, 8) r(n)", TableError.Exists);
+    }
+
+    [Fact]
+    public async Task A_purge_deletes_a_run_that_it_cannot_read()
+    {
+        await CreateIndexedAsync();
+        await _tables.RunAsync("DELETE FROM t WHERE n = 7");
+        string run = Assert.Single(_tables.Bucket.Keys(StoreKeys.Keys));
+        _tables.Bucket.Unreadable.Add(run);
+        await using SqlTables node = new(_tables.Bucket, options => options, Eager);
+
+        await node.RunAsync("ALTER TABLE t PURGE");
+
+        Assert.DoesNotContain(run, _tables.Bucket.Keys(StoreKeys.Keys));
+    }
+
+    [Fact]
+    public async Task A_merge_drops_a_run_that_has_lost_its_data()
+    {
+        await CreateIndexedAsync();
+        string run = Assert.Single(_tables.Bucket.Keys(StoreKeys.Keys));
+        _tables.Bucket.Unreadable.Add(run);
+        for (int day = 3; day < 6; day++)
+        {
+            await _tables.RunAsync($"INSERT INTO t SELECT '{day} ' || n, to_timestamp({day} * 86400), n FROM range(300) r(n)");
+            await _tables.Service.CompactAsync("t", default);
+        }
+
+        Assert.DoesNotContain(run, _tables.Bucket.Keys(StoreKeys.Keys));
+        await _tables.RefuseAsync("INSERT INTO t VALUES ('k7', now(), 1)", TableError.Exists);
+    }
+
     public ValueTask DisposeAsync() => _tables.DisposeAsync();
+
+    private async Task RunExactAsync(string sql) => await _tables.Service.Queries.QueryAsync(
+        new(sql, TableAccess.Full) { Dialect = new SqlDialect { IsPostgres = true, HasPostgresSemantics = true } }, default);
 
     private async Task CreateIndexedAsync()
     {

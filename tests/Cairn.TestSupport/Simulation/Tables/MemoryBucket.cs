@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Cairn.Tables;
 using Cairn.Tables.Storage;
 
 namespace Cairn.TestSupport.Simulation.Tables;
@@ -19,6 +20,9 @@ internal sealed class MemoryBucket(TimeProvider time, int pageSize = 1000) : ITa
 
     /// <summary>It runs at the start of each read of a range.</summary>
     public Action? BeforeCopy { get; set; }
+
+    /// <summary>Copies of these keys fail, as those of objects that have lost their data do.</summary>
+    public HashSet<string> Unreadable { get; } = [];
 
     public string[] Keys(string prefix)
     {
@@ -57,6 +61,11 @@ internal sealed class MemoryBucket(TimeProvider time, int pageSize = 1000) : ITa
     public async Task<bool> CopyToAsync(string key, long offset, long length, Stream destination, CancellationToken cancellationToken)
     {
         BeforeCopy?.Invoke();
+        if (Unreadable.Contains(key))
+        {
+            throw new TableException(TableError.Unavailable, $"{key} cannot be read.");
+        }
+
         await (HoldsCopies ? new TaskCompletionSource().Task.WaitAsync(cancellationToken) : Task.CompletedTask);
         StoredObject? stored = await ReadAsync(key, cancellationToken);
         lock (_gate)
