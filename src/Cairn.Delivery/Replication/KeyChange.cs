@@ -20,6 +20,9 @@ public sealed record KeyChange(string Key, string[] Versions, bool HasRemoval)
     /// <summary>A comparison of the buckets has named the key, so a copy that seems complete must also be readable.</summary>
     public bool IsListed { get; init; }
 
+    /// <summary>The time of the last write that the comparison has seen, or null. The change log reports all later ones.</summary>
+    public DateTimeOffset? ListedWrite { get; init; }
+
     /// <summary>One change for all of a key.</summary>
     public static KeyChange Merge(IReadOnlyList<KeyChange> changes) => changes[^1] with
     {
@@ -27,6 +30,10 @@ public sealed record KeyChange(string Key, string[] Versions, bool HasRemoval)
         HasRemoval = changes.Any(change => change.HasRemoval),
         IsListed = changes.Any(change => change.IsListed),
         WrittenAt = changes.Max(change => change.WrittenAt),
+        ListedWrite = changes.Max(change => change.ListedWrite),
         RemovedAt = changes.Max(change => change.RemovedAt),
     };
+
+    /// <summary>Whether a write is known to be later than all that this change has seen, so that its own change is still to come.</summary>
+    public bool Precedes(DateTimeOffset write) => write > ((DateTimeOffset?[])[WrittenAt, ListedWrite]).Max();
 }

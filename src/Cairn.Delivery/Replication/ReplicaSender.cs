@@ -256,7 +256,8 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
     /// </remarks>
     private bool IsOvertaken(Attempt attempt, List<ObjectDescription> sent, ObjectDescription current) =>
         attempt.Outcome.Arrived.Count > 0 && !sent.Contains(current)
-        && (attempt.Change is { IsListed: true } or { Error: not null } || current.WrittenByClient < attempt.Change.WrittenAt
+        && (current.WrittenByClient < attempt.Change.WrittenAt
+            || (attempt.Change is { IsListed: true } or { Error: not null } && !attempt.Change.Precedes(current.WrittenByClient))
             || current.WrittenByClient.IsAheadOf(time.GetUtcNow(), ReplicationWorker.LogDelay));
 
     private static long ComputeMemoryBytes(long bytesPerSecond, NodeSizing sizing)

@@ -402,7 +402,10 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
 
             // The target cannot report the versions behind a delete marker, so every listing would send them again.
             let isHidden = key.First().IsDeleteMarker && covering.Any(rule => rule.SendsMarkers)
-            select new KeyChange(key.Key, isHidden ? [] : [.. due.Select(row => row.Version.ToString())], HasRemoval: false);
+            select new KeyChange(key.Key, isHidden ? [] : [.. due.Select(row => row.Version.ToString())], HasRemoval: false)
+            {
+                ListedWrite = key.Max(row => row.WrittenByClient),
+            };
         string? next = page.NextKey is null ? null : keys[^1].Key;
         Enqueue(changes.Select(AsListed), since: null, () => _state = _state with { ListedKey = next });
         _listAfter = next;

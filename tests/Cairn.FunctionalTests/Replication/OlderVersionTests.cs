@@ -59,6 +59,29 @@ public sealed class OlderVersionTests
         Assert.Equal("key=theirs other=new", await ReadAsync(pair.Target));
     }
 
+    [Fact]
+    public async Task A_late_version_does_not_make_the_current_one_overtake_those_between()
+    {
+        await using ReplicatedPair pair = await StartAsync(isVersioned: true);
+        await SetAsync(pair.Target, "versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
+        TaskCompletionSource repaired = new();
+        await using Relay relay = new(pair.Target.Address)
+        {
+            BeforeWriteAsync = () => repaired.Task.IsCompleted ? Task.CompletedTask : throw new IOException("The target fails."),
+        };
+        relay.Open();
+        await PutAsync(pair.Source, "key", "listed");
+        await ConnectAsync(pair.Source, relay.Address, Existing);
+        await Waiting.UntilAsync(async () => (await pair.ReportAsync()).Error is null ? "The target has not failed." : null);
+        await PutAsync(pair.Source, "key", "between");
+        await PutAsync(pair.Source, "key", "current");
+
+        repaired.SetResult();
+
+        await WaitForAsync(pair.Target, "key=current");
+        Assert.Equal(3, await pair.Target.Client.ListVersionsAsync(Bucket, "", 10, Token).CountAsync(Token));
+    }
+
     private static async Task TagAsync(ReplicatedPair pair, S3ListedVersion version)
     {
         byte[] tags = "<Tagging><TagSet><Tag><Key>a</Key><Value>b</Value></Tag></TagSet></Tagging>"u8.ToArray();

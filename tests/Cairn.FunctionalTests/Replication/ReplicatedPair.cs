@@ -70,11 +70,13 @@ internal sealed class ReplicatedPair : IAsyncDisposable
     public static Task WaitForAsync(SmallStore store, string expected) =>
         Waiting.UntilAsync(async () => await ReadAsync(store) is var found && found == expected ? null : $"The bucket has {found}.");
 
-    public static async Task ConnectAsync(SmallStore from, SmallStore to, string elements)
+    public static Task ConnectAsync(SmallStore from, SmallStore to, string elements) => ConnectAsync(from, to.Address, elements);
+
+    public static async Task ConnectAsync(SmallStore from, Uri to, string elements)
     {
         using AdminClient admin = new(from.Options);
         RemoteTargetRequest request =
-            new() { Address = to.Address + Bucket, AccessKey = S3Server.AccessKey, SecretKey = S3Server.SecretKey };
+            new() { Address = to + Bucket, AccessKey = S3Server.AccessKey, SecretKey = S3Server.SecretKey };
         string arn = (await admin.SetRemoteTargetAsync(Bucket, request, Token)).Arn;
         await SetAsync(from, "replication", $"<ReplicationConfiguration><Rule><Status>Enabled</Status>{elements}"
             + $"<Destination><Bucket>{arn}</Bucket></Destination></Rule></ReplicationConfiguration>");
