@@ -6,8 +6,8 @@ internal static class Dashboard
     /// <summary>The last day has this many rows at every size, so that the queries for it touch the same rows.</summary>
     public const int RecentRows = 24_000;
 
-    public const string Create = "CREATE TABLE events (id VARCHAR PRIMARY KEY, timestamp TIMESTAMPTZ, user_id BIGINT, kind VARCHAR, "
-        + "page VARCHAR, country VARCHAR, amount DOUBLE, latency_ms BIGINT)";
+    public const string Columns = "id VARCHAR PRIMARY KEY, timestamp TIMESTAMPTZ, user_id BIGINT, kind VARCHAR, "
+        + "page VARCHAR, country VARCHAR, amount DOUBLE, latency_ms BIGINT";
 
     /// <summary>In SQL that DuckDB and ClickHouse both take. The key is that of the event with the number 7.</summary>
     public static readonly (string Name, string Sql)[] Queries =

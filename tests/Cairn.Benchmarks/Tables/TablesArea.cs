@@ -18,7 +18,8 @@ internal sealed class TablesArea(string folder, EventRows duck)
     /// <param name="args">
     /// Any of queries, lookup, load, import, rows, kafka, events, folds and many (default: all), and a number: the millions
     /// of rows to query (default: 20, or 10 for events), or the minutes of many (default: 6). With clickhouse or postgresql the
-    /// queries run there too, and with --against PROGRAM the lookups also run in another build.
+    /// queries run there too, and with --against PROGRAM the lookups also run in another build. The part wide runs only
+    /// alone, and its number is the minutes of its stream (default: 15).
     /// </param>
     public static int Run(string[] args)
     {
@@ -38,6 +39,13 @@ internal sealed class TablesArea(string folder, EventRows duck)
         ];
         try
         {
+            if (args.Contains("wide"))
+            {
+                WideEvents wide = new(folder, duck, given ?? 15);
+                area.OnNewNodeAsync(wide.MeasureAsync, wide.Flags).GetAwaiter().GetResult();
+                return 0;
+            }
+
             foreach (var part in parts.Where(part => args.Contains(part.Name) || !parts.Any(any => args.Contains(any.Name))))
             {
                 area.OnNewNodeAsync(part.Measure).GetAwaiter().GetResult();
@@ -115,14 +123,15 @@ internal sealed class TablesArea(string folder, EventRows duck)
         }
     }
 
-    private async Task OnNewNodeAsync(Func<TablesNode, Task> measure)
+    private async Task OnNewNodeAsync(Func<TablesNode, Task> measure, params string[] flags)
     {
-        await using (TablesNode node = await TablesNode.StartAsync(Directory.CreateDirectory(Path.Combine(folder, "node")).FullName))
+        string drives = Directory.CreateDirectory(Path.Combine(folder, "node")).FullName;
+        await using (TablesNode node = await TablesNode.StartAsync(drives, program: null, flags))
         {
             await measure(node);
         }
 
-        Directory.Delete(Path.Combine(folder, "node"), recursive: true);
+        Directory.Delete(drives, recursive: true);
     }
 
     private Task SendLinesAsync(TablesNode node) => node.LoadAsync("events", Lines);

@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using System.Globalization;
+using System.Net;
 using System.Text.Json;
 using Cairn.Benchmarks.Http;
 using Cairn.Client.S3;
@@ -9,6 +11,7 @@ namespace Cairn.Benchmarks.Tables;
 internal sealed class TablesNode(ServerProcess process, int port, int metricsPort) : IAsyncDisposable
 {
     public const string Key = "the-key-of-the-benchmark";
+    public const string Bucket = "cairn-tables";
 
     private readonly HttpClient _http = new()
     {
@@ -38,6 +41,30 @@ internal sealed class TablesNode(ServerProcess process, int port, int metricsPor
         ServerProcess started = await ServerProcess.StartOnDrivesAsync(program ?? ServerProcess.Cairn, folder, flags);
         return new TablesNode(started, port, metricsPort) { Folder = folder };
     }
+
+    /// <summary>Returns the disk space of a node's cache, whose files are sparse.</summary>
+    public static async Task<long> CountCachedBytesAsync(string cache)
+    {
+        // Evictions remove files while du reads the folder, and it reports each of them.
+        ProcessStartInfo start = new("sh", ["-c", "du -sk \"$0\" 2>/dev/null", cache]) { RedirectStandardOutput = true };
+        using var usage = System.Diagnostics.Process.Start(start)!;
+        return 1024 * long.Parse((await usage.StandardOutput.ReadToEndAsync()).Split('\t')[0], CultureInfo.InvariantCulture);
+    }
+
+    public async Task<List<S3ListedObject>> ListAsync()
+    {
+        using S3Client store = OpenStore();
+        List<S3ListedObject> all = [];
+        while ((await store.ListObjectsAsync(Bucket, new S3ListQuery { StartAfter = all.LastOrDefault()?.Key }, default)).Objects
+            is { Count: > 0 } page)
+        {
+            all.AddRange(page);
+        }
+
+        return all;
+    }
+
+    public async Task<long> CountStoredBytesAsync() => (await ListAsync()).Sum(item => item.Size);
 
     public S3Client OpenStore() => new(new S3ClientOptions
     {
@@ -76,9 +103,20 @@ internal sealed class TablesNode(ServerProcess process, int port, int metricsPor
     {
         using HttpRequestMessage request = new(method ?? HttpMethod.Post, path) { Content = body };
         using HttpResponseMessage answer = await _http.SendAsync(request);
-        return answer.IsSuccessStatusCode
-            ? await answer.Content.ReadAsByteArrayAsync()
-            : throw new InvalidOperationException($"{path}: {await answer.Content.ReadAsStringAsync()}");
+        return await ReadAsync(path, answer);
+    }
+
+    /// <returns>False if the node asks the client to slow down.</returns>
+    public async Task<bool> TrySendAsync(string path, HttpContent body)
+    {
+        using HttpResponseMessage answer = await _http.PostAsync(path, body);
+        if (answer.StatusCode == HttpStatusCode.TooManyRequests)
+        {
+            return false;
+        }
+
+        await ReadAsync(path, answer);
+        return true;
     }
 
     public Task<double> ReadPutsAsync() => ReadMetricAsync("miniodb_minio_operations_total{operation=\"put\"");
@@ -93,4 +131,8 @@ internal sealed class TablesNode(ServerProcess process, int port, int metricsPor
         await process.StopAsync();
         await process.DisposeAsync();
     }
+
+    private static async Task<byte[]> ReadAsync(string path, HttpResponseMessage answer) => answer.IsSuccessStatusCode
+        ? await answer.Content.ReadAsByteArrayAsync()
+        : throw new InvalidOperationException($"{path}: {await answer.Content.ReadAsStringAsync()}");
 }
