@@ -12,16 +12,17 @@ namespace Cairn.Cli.Backup;
 
 /// <summary>The precautions for a tables bucket whose tables are flushed during the restore. They do not affect other buckets.</summary>
 /// <remarks>
-/// Steps: (1) restore the logs; (2) restore the roots; (3) write those log objects again that a flush has deleted meanwhile, because
-/// the newer root counted them as flushed, and repeat (2) for their tables, because a flush may have passed over the gap; (4) restore
-/// the files; (5) write again what the last deletes under a newer root have hit.
+/// Steps: (1) restore the logs; (2) restore the roots; (3) if a flush has deleted restored log objects meanwhile, because the newer root
+/// counted them as flushed, repeat both steps for that table; (4) restore the files; (5) write again what the last deletes under a
+/// newer root have hit. An object that was rightly deleted under the restored root does no harm then, and is deleted again.
 /// Concurrency: a flush reads the root, checks that the log is as it has listed it, and commits unless the root's ETag has changed.
 /// Step (2) gives a root an ETag that it has never had, so the flush either fails or is undone. Whatever deletes objects stops once
 /// it finds the restored root.
 /// </remarks>
 internal sealed partial class BucketRestore
 {
-    private const int MaxRounds = 10;
+    /// <summary>Logs are checked for late deletes this soon, because after an hour a table forgets which objects it has flushed.</summary>
+    private static readonly TimeSpan MaxLogDelay = TimeSpan.FromMinutes(1);
 
     /// <summary>The roots of the tables whose logs the restore has changed. They are written even if they match the backup.</summary>
     private readonly HashSet<string> _fencedRoots = [];
@@ -41,7 +42,12 @@ internal sealed partial class BucketRestore
         await Parallel.ForEachAsync(TakeAsync(key => string.CompareOrdinal(key, StoreKeys.Roots) < 0), workers, RestoreAsync); // (1)
         await Parallel.ForEachAsync(TakeAsync(key => key.StartsWith(StoreKeys.Roots, StringComparison.Ordinal)), workers, RestoreAsync);
         await CompleteLogsAsync(workers); // (3)
-        await Parallel.ForEachAsync(TakeAsync(_ => true), workers, RestoreAsync); // (4)
+        Task files = Parallel.ForEachAsync(TakeAsync(_ => true), workers, RestoreAsync); // (4)
+        await Task.WhenAny(files, Task.Delay(MaxLogDelay, cancellationToken));
+        await Task.WhenAll(files, RestoreLateLogsAsync()); // (5)
+
+        async Task RestoreLateLogsAsync() =>
+            await Parallel.ForEachAsync(await FindDeletedLogsAsync(cancellationToken), workers, RestoreAsync);
 
         async IAsyncEnumerable<KeyPair> TakeAsync(Predicate<string> belongs)
         {
@@ -53,32 +59,46 @@ internal sealed partial class BucketRestore
         }
     }
 
+    /// <summary>A flush under the restored root may have passed over the gap, so the table has no root until its log is whole.</summary>
     private async Task CompleteLogsAsync(ParallelOptions workers)
     {
-        for (int round = 0; _savedLog.Count > 0 && progress.FailureCount == 0; round++)
+        CancellationToken cancellationToken = workers.CancellationToken;
+        HashSet<string> roots = [.. (await FindDeletedLogsAsync(cancellationToken)).Select(RootOf).Where(_savedRoots.ContainsKey)];
+        _fencedRoots.UnionWith(roots);
+        await Parallel.ForEachAsync(roots, workers, async (root, stop) => await target.DeleteAsync(root, stop));
+
+        // Only the deletes that are under way can cause another round.
+        while (roots.Count > 0
+            && Array.FindAll(await FindDeletedLogsAsync(cancellationToken), pair => roots.Contains(RootOf(pair))) is [_, ..] deleted)
         {
-            HashSet<string> present = [.. await target.ListCurrentKeysAsync(StoreKeys.Log, workers.CancellationToken)];
-            KeyPair[] deleted = [.. _savedLog.Where(pair => !present.Contains(pair.Key)).Select(pair => pair with { Listed = [] })];
-            HashSet<string> roots = [.. deleted.Select(RootOf)];
-            _savedLog.RemoveAll(pair => !roots.Contains(RootOf(pair)));
-            _fencedRoots.UnionWith(roots);
             await Parallel.ForEachAsync(deleted, workers, RestoreAsync);
-            await Parallel.ForEachAsync(roots.Where(_savedRoots.ContainsKey).Select(root => _savedRoots[root]), workers, RestoreAsync);
-            foreach (string root in round == MaxRounds ? roots : [])
-            {
-                progress.Fail(root, "Flushes keep deleting the restored log of this table. Stop its writers, and repeat the restore.");
-            }
         }
+
+        await Parallel.ForEachAsync(roots.Select(root => _savedRoots[root]), workers, RestoreAsync);
     }
 
-    // (5) An object that was rightly deleted under the restored root does no harm. Readers skip it, and it is deleted again.
-    private async Task RestoreDeletedAsync(IAsyncEnumerable<KeyPair> pairs, CancellationToken cancellationToken)
+    /// <summary>After a failure it finds nothing, because the missing objects may be those that cannot be restored.</summary>
+    private async Task<KeyPair[]> FindDeletedLogsAsync(CancellationToken cancellationToken)
+    {
+        if (_savedLog.Count == 0 || progress.FailureCount > 0)
+        {
+            return [];
+        }
+
+        HashSet<string> present = [.. await target.ListCurrentKeysAsync(StoreKeys.Log, cancellationToken)];
+        return [.. _savedLog.Where(pair => !present.Contains(pair.Key)).Select(pair => pair with { Listed = [] })];
+    }
+
+    // (5) A table that has been dropped since its root was restored stays dropped.
+    private async Task RestoreDeletedFilesAsync(IAsyncEnumerable<KeyPair> pairs, CancellationToken cancellationToken)
     {
         if (_savedRoots.Count > 0 && progress.FailureCount == 0)
         {
-            string[] folders = [StoreKeys.Log, StoreKeys.Roots, StoreKeys.Tables];
+            HashSet<string> dropped = [.. _savedRoots.Keys.Except(await target.ListCurrentKeysAsync(StoreKeys.Roots, cancellationToken))];
             IAsyncEnumerable<KeyPair> deleted = pairs.Where(pair => pair.Listed is not [.., { IsDeleteMarker: false }]
-                && FindWanted(pair.Saved) is not null && folders.Any(folder => pair.Key.StartsWith(folder, StringComparison.Ordinal)));
+                && pair.Key.StartsWith(StoreKeys.Tables, StringComparison.Ordinal)
+                && !dropped.Contains(StoreKeys.Roots + pair.Key.Split('/')[1])
+                && FindWanted(pair.Saved) is not null);
             await Parallel.ForEachAsync(deleted, BackupWorkers.InParallel(cancellationToken), RestoreAsync);
         }
     }

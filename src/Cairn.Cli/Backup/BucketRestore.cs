@@ -82,7 +82,7 @@ internal sealed partial class BucketRestore(BucketArchive archive, IBucket targe
 
         IAsyncEnumerable<KeyPair> pairs = PairAsync(run, exists, cancellationToken);
         await RestoreInOrderAsync(options.MayRemove ? SkipLeftoversAsync(pairs, cancellationToken) : pairs, cancellationToken);
-        await (exists ? RestoreDeletedAsync(PairAsync(run, exists, cancellationToken), cancellationToken) : Task.CompletedTask);
+        await (exists ? RestoreDeletedFilesAsync(PairAsync(run, exists, cancellationToken), cancellationToken) : Task.CompletedTask);
 
         if (setsUp)
         {

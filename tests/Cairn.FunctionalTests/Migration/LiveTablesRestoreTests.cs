@@ -100,7 +100,7 @@ public sealed class LiveTablesRestoreTests(S3Server server) : IAsyncLifetime
         await _tables.FlushAsync("t", Token);
         IBucket bucket = CallHook.Wrap(Bucket, StoreKeys.Roots, WriteAndFlushAsync);
 
-        await RestoreAsync(flushesOverItsGap ? CallHook.Wrap(bucket, StoreKeys.Log, WriteAndFlushAsync, call: 2) : bucket);
+        await RestoreAsync(flushesOverItsGap ? CallHook.Wrap(bucket, StoreKeys.Roots, WriteAndFlushAsync, "DeleteAsync") : bucket);
 
         Assert.Equal(["flushed", "logged"], await ReadIdsAsync());
 
@@ -128,7 +128,6 @@ public sealed class LiveTablesRestoreTests(S3Server server) : IAsyncLifetime
 
     [Theory]
     [InlineData(StoreKeys.Log)]
-    [InlineData(StoreKeys.Roots)]
     [InlineData(StoreKeys.Tables)]
     public async Task Late_deletes_do_not_damage_a_restored_table(string prefix)
     {
@@ -138,6 +137,16 @@ public sealed class LiveTablesRestoreTests(S3Server server) : IAsyncLifetime
         await RestoreAsync(CallHook.Wrap(Bucket, StoreKeys.Tables, () => Task.WhenAll(saved.Select(key => Store.DeleteAsync(key, Token)))));
 
         Assert.Equal(["flushed", "logged"], await ReadIdsAsync());
+    }
+
+    [Fact]
+    public async Task A_table_that_is_dropped_after_its_restore_gets_no_files_back()
+    {
+        await RestoreAsync(CallHook.Wrap(
+            Bucket, StoreKeys.Roots, () => _tables.Definitions.DropAsync("t", cascade: true, Token), "ListCurrentKeysAsync"));
+
+        Assert.Empty(await Bucket.ListCurrentKeysAsync(StoreKeys.Roots, Token));
+        Assert.Empty(await Bucket.ListCurrentKeysAsync(StoreKeys.Tables, Token));
     }
 
     [Fact]
