@@ -11,7 +11,8 @@ internal sealed class WideEvents(string folder, EventRows duck, int minutes)
 
     private readonly EventFeed _feed = new(folder, duck, Rows, measures: 57);
 
-    public string[] Flags => ["--memory", "2GiB", "--tables-cache-size", "1024", "--tables-cache-dir", Cache];
+    public string[] Flags =>
+        ["--memory", "2GiB", "--tables-cache-size", "1024", "--tables-cache-dir", Cache, "--tables-query-seconds", "600"];
 
     private string Cache => Path.Combine(folder, "cache");
 
