@@ -114,7 +114,11 @@ internal sealed class RowPurge(TableCore core, Flusher flusher)
         IEnumerable<string> unneeded = NamedFiles.FindOthers(listed, needed)
             .Concat((await TableFiles.ListOwnedAsync(core.Store, expired, cancellationToken)).Where(item => former.Contains(item.Key)))
             .Select(item => item.Key).Distinct().Where(key => Path.GetFileName(key) != TableFiles.OwnerFile);
-        await core.Store.DeleteUnlessRestoredAsync(expired, unneeded, cancellationToken); // (5)
+        if (!await core.Store.DeleteUnlessRestoredAsync(expired, unneeded, cancellationToken)) // (5)
+        {
+            throw Interrupted(fenced);
+        }
+
         Demand(await core.Roots.ReadAsync(fenced.Id, cancellationToken) ?? throw TableNames.NotFound(fenced.Name), expired);
         await new KeyIndexer(core).RunAsync(expired, isPurging: true, cancellationToken); // (6)
         await EndAsync(fenced, cancellationToken);
@@ -126,12 +130,13 @@ internal sealed class RowPurge(TableCore core, Flusher flusher)
 
     private static TableState Demand(TableState state, TableName name) => state.IsCalled(name) ? state : throw TableNames.NotFound(name);
 
-    private static TableState Demand(TableState state, TableState fenced) => state.Dropped is null && !state.HasUndone(fenced)
-        ? state
-        : throw new TableException(
-            TableError.Conflict,
-            $"The table {fenced.Name} was dropped or restored during this purge. If its bucket was restored, repeat that restore, "
-            + "because the purge may have deleted files that it needs. Then run the purge again.");
+    private static TableState Demand(TableState state, TableState fenced) =>
+        state.Dropped is null && !state.HasUndone(fenced) ? state : throw Interrupted(fenced);
+
+    private static TableException Interrupted(TableState fenced) => new(
+        TableError.Conflict,
+        $"The table {fenced.Name} was dropped or restored during this purge. If its bucket was restored, repeat that restore, "
+        + "because the purge may have deleted files that it needs. Then run the purge again.");
 
     private static TableState DemandNoRefs(TableState state) =>
         state.Metadata.Refs.Keys.FirstOrDefault(name => name != TableMetadata.MainBranch && !BackupName.IsTag(name)) is { } kept
