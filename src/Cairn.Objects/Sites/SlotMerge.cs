@@ -363,10 +363,10 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
             {
                 return fetched;
             }
-
-            _gone = _gone != write.Id.Birth ? write.Id.Birth : throw new DataUnavailableException("Its site cannot read its data.");
         }
 
+        // The first time, the write may have been replaced meanwhile.
+        _gone = _gone != write.Id.Birth ? write.Id.Birth : throw new DataUnavailableException("Its site cannot read its data.");
         await (isForeign ? ReadAgainAsync(cancellationToken) : ValueTask.CompletedTask);
         return null;
 
@@ -401,6 +401,11 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
             && _incoming.Writes.Skip(1).Any(hidden => hidden.Id.Birth == write.Id.Birth))
         {
             _logged.Add((write.Id.Birth, write.Amended));
+        }
+        catch (DataUnavailableException) when (_incoming.Find(write.Id.Birth) is null)
+        {
+            throw new DataUnavailableException(
+                "It conflicts with a version that this site cannot read. For the remedy, run 'cairn admin lost list'.");
         }
     }
 

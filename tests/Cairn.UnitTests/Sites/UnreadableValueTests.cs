@@ -113,6 +113,30 @@ public sealed class UnreadableValueTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    public void Winner_of_a_conflict_names_the_lost_version_that_it_waits_for(bool isDamaged) => Run(async (all, a, b) =>
+    {
+        all.CutAll();
+        await PutAsync(all, a, Bucket, 300_000);
+        _drives[0].Refuse = call => !isDamaged && call is "OpenShard" or "HoldShards" ? DriveFault.NotFound : DriveFault.None;
+        string? id = isDamaged ? await LoseAsync(all, a) : null;
+        await all.World.DelayAsync(TimeSpan.FromSeconds(1));
+        await PutAsync(all, b, Bucket, 10);
+        byte[]? winner = await SimFederation.ReadAsync(b, Bucket, "key");
+        all.Network.Faults.Clear();
+        await all.World.DelayAsync(TimeSpan.FromSeconds(20));
+        string problems = string.Join(' ', (await SimFederation.StatusOfAsync(a)).Problems);
+        Assert.Contains("cairn admin lost list", problems, StringComparison.Ordinal);
+
+        _drives[0].Refuse = null;
+        Assert.Null(id is null ? null : await GiveUpAsync(a, id));
+        await all.SettleAsync();
+        Assert.All(
+            await Task.WhenAll(all.Sites.Select(site => SimFederation.ReadAsync(site, Bucket, "key"))), read => Assert.Equal(winner, read));
+    });
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
     public void Version_given_up_by_force_returns_from_another_site_but_not_its_predecessor(bool isSent) => Run(async (all, a, b) =>
     {
         await PutAsync(all, a, Bucket, 10);
