@@ -18,8 +18,8 @@ internal sealed class TablesArea(string folder, EventRows duck)
     /// <param name="args">
     /// Any of queries, lookup, load, import, rows, kafka, events, folds and many (default: all), and a number: the millions
     /// of rows to query (default: 20, or 10 for events), or the minutes of many (default: 6). With clickhouse or postgresql the
-    /// queries run there too, and with --against PROGRAM the lookups also run in another build. The part wide runs only
-    /// alone, and its number is the minutes of its stream (default: 15).
+    /// queries run there too, and with --against PROGRAM the lookups and loads also run in another build. The part wide runs
+    /// only alone, and its number is the minutes of its stream (default: 15).
     /// </param>
     public static int Run(string[] args)
     {
@@ -30,7 +30,8 @@ internal sealed class TablesArea(string folder, EventRows duck)
         string? other = args.SkipWhile(text => text != "--against").ElementAtOrDefault(1);
         (string Name, Func<TablesNode, Task> Measure)[] parts =
         [
-            ("queries", node => area.QueryAsync(node, given ?? 20, args)), ("load", area.LoadAsync), ("rows", WriteAsync),
+            ("queries", node => area.QueryAsync(node, given ?? 20, args)), ("load", node => area.LoadAsync(node, other)),
+            ("rows", WriteAsync),
             ("lookup", node => new IdLookups(folder, duck, other).MeasureAsync(node, given ?? 20)),
             ("import", new ParquetImports(folder, duck).MeasureAsync),
             ("kafka", node => new KafkaRows(node).MeasureAsync(duck, area.Lines)),
@@ -136,7 +137,7 @@ internal sealed class TablesArea(string folder, EventRows duck)
 
     private Task SendLinesAsync(TablesNode node) => node.LoadAsync("events", Lines);
 
-    private async Task LoadAsync(TablesNode node)
+    private async Task LoadAsync(TablesNode node, string? otherProgram)
     {
         duck.Write(Lines, 0, DayRows);
         List<(double, double)> pairs = [];
@@ -146,6 +147,22 @@ internal sealed class TablesArea(string folder, EventRows duck)
         }
 
         Report("a million JSON lines", "ms", pairs[1..]);
+        if (otherProgram is null)
+        {
+            return;
+        }
+
+        await using TablesNode other =
+            await TablesNode.StartAsync(Directory.CreateDirectory(Path.Combine(folder, "other")).FullName, otherProgram);
+        List<(Cost, Cost)> costs = [];
+        for (int run = 0; run < 8; run++)
+        {
+            costs.Add((await MeasureAsync(node), await MeasureAsync(other)));
+        }
+
+        Cost.Report($"a million JSON lines against {otherProgram}", costs[2..]);
+
+        Task<Cost> MeasureAsync(TablesNode loaded) => Cost.MeasureAsync(loaded, () => SendLinesAsync(loaded));
     }
 
     private async Task QueryAsync(TablesNode node, int days, string[] rivals)
