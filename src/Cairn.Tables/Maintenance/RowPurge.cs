@@ -42,15 +42,33 @@ internal sealed class RowPurge(TableCore core, Flusher flusher)
         }
     }
 
-    /// <summary>Takes over the unfinished purge of this state. If another purge takes over in turn, it fails with a conflict.</summary>
+    /// <summary>Takes over the unfinished purge of this state, unless it has ended, or another purge takes over in turn.</summary>
     public async Task ResumeAsync(TableState table, CancellationToken cancellationToken)
     {
-        (TableState fenced, List<ListedObject> listed) = await FenceAsync(
-            table,
-            state => Demand(state, table).IsPurging ? state : throw new TableException(TableError.Conflict, "The purge has just ended."),
-            cancellationToken);
-        await EraseAsync(fenced, listed, cancellationToken);
+        TableState fenced = table;
+        try
+        {
+            (fenced, List<ListedObject> listed) = await FenceAsync(
+                table,
+                state => Demand(state, table).IsPurging ? state : throw new TableException(TableError.Conflict, "The purge has ended."),
+                cancellationToken);
+            await EraseAsync(fenced, listed, cancellationToken);
+        }
+        catch (TableException failure) when (failure.Error == TableError.Conflict)
+        {
+            if (await ReadUnlessInterruptedAsync(fenced, cancellationToken) is not { } state
+                || (state.IsPurging && state.PurgeFence == fenced.PurgeFence))
+            {
+                throw;
+            }
+        }
     }
+
+    /// <returns>Null if the table was dropped or restored since that state.</returns>
+    private async Task<TableState?> ReadUnlessInterruptedAsync(TableState fenced, CancellationToken cancellationToken) =>
+        await core.Roots.ReadAsync(fenced.Id, cancellationToken) is { Dropped: null } state && state.Root.Includes(fenced.Root) != false
+            ? state
+            : null;
 
     private async Task<(TableState Fenced, List<ListedObject> Listed)> FenceAsync(
         TableState table, Func<TableState, TableState> demand, CancellationToken cancellationToken)
@@ -70,8 +88,7 @@ internal sealed class RowPurge(TableCore core, Flusher flusher)
     /// <returns>False if there is none, or if it has not succeeded.</returns>
     private async Task<bool> AwaitSuccessorAsync(TableState fenced, CancellationToken cancellationToken)
     {
-        while (await core.Roots.ReadAsync(fenced.Id, cancellationToken) is { Dropped: null } state
-            && state.Root.Includes(fenced.Root) != false && state.PurgeFence != fenced.PurgeFence)
+        while (await ReadUnlessInterruptedAsync(fenced, cancellationToken) is { } state && state.PurgeFence != fenced.PurgeFence)
         {
             if (!state.IsPurging)
             {
