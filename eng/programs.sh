@@ -93,6 +93,8 @@ case ${1:-} in
     # The conda-forge packages of OpenLDAP and Prometheus have neither slapd nor promtool.
     ensure_packages curl chromium default-jdk-headless haproxy iproute2 libpostgresql-jdbc-java nats-server openssl prometheus slapd
     ensure_packages ansible kcat python3-boto3
+    # Installing rsyslog would start it as the machine's logger.
+    ensure_unpacked rsyslog libestr0 libfastjson4 rsyslog rsyslog-kafka
     ensure_current_programs
     # The last versions that send Content-MD5 and sign the whole payload.
     ensure_environment older awscli=2.22.15 boto3=1.35.99

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Cairn.Tables;
+using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
 
 namespace Cairn.Import;
@@ -39,6 +40,9 @@ public sealed record ImportOptions
 
     /// <summary>The same for the columns that the table has.</summary>
     internal IReadOnlyDictionary<string, string> TableTypes { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The table's rules for names. Null for a table that does not exist.</summary>
+    internal KeyNames? Names { get; init; }
 
     /// <summary>The table has only its declared columns, so no name of a column has a special meaning.</summary>
     internal bool IsExact { get; private init; }
@@ -86,6 +90,24 @@ public sealed record ImportOptions
 
         // No cleaned name is empty.
         return this with { IsExact = true, IdColumn = "", TimestampColumn = "" };
+    }
+
+    /// <summary>Gives each title of a file its own column. Those of the ID and the timestamp get the names in these options.</summary>
+    internal string[] NameColumns(IReadOnlyList<string> titles)
+    {
+        Dictionary<int, string> roles = [];
+        foreach (string role in new[] { IdColumn, TimestampColumn }.Distinct())
+        {
+            foreach (int place in titles.Index().Where(title => ColumnName.Clean(title.Item) == role)
+                .OrderBy(title => title.Item != role).Select(title => title.Index).Take(1))
+            {
+                roles[place] = role;
+            }
+        }
+
+        KeyNames names = Names ?? new();
+        Queue<string> others = new(names.Resolve([.. titles.Where((_, place) => !roles.ContainsKey(place))], [.. roles.Values]));
+        return [.. titles.Select((_, place) => roles.GetValueOrDefault(place) ?? names.Simplify(others.Dequeue()))];
     }
 
     /// <summary>Refuses a file that lacks a column which the user has named.</summary>

@@ -6,6 +6,13 @@ public static class TableLimits
     public const int BatchRows = 10_000;
     public const int PageRows = 10_000;
     public const int Columns = 1_000;
+
+    /// <summary>A table that a source creates keeps the other columns free for ADD COLUMN.</summary>
+    public const int SourceColumns = 900;
+
+    public const string ColumnRemedy =
+        "To make room, stop new columns with ALTER TABLE ... SET (auto_columns = 0), and drop those that you do not need.";
+
     public const int IdLength = 255;
 
     /// <summary>Escaping can make a row six times as long, and the worker reads lines of up to 16 MiB.</summary>

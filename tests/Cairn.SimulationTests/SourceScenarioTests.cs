@@ -407,7 +407,7 @@ public sealed class SourceScenarioTests
         _topic.Produce(partition, $"{{\"value\":{value}}}", new DateTimeOffset(2000, 1, value, 0, 0, 0, default)));
 
     private Task<string> AddAsync(string? start = null) =>
-        Node.RunAsync(tables => tables.Sources.PutAsync(new("s", "t", MemoryTopic.Address, start), default));
+        Node.RunAsync(async tables => (await tables.Sources.PutAsync(new("s", "t", MemoryTopic.Address, start), default)).Message);
 
     private Task<string> ResumeAsync(string? start) =>
         Node.RunAsync(tables => tables.Sources.ResumeAsync("s", start, default));

@@ -49,23 +49,31 @@ internal sealed class SourceCommand(Func<ParseResult, Func<TablesClient, Task<in
             "Connects a topic of JSON messages to a table, or replaces all connection settings of a source.",
             [
                 new("Read a topic from its beginning", $"{Example} kafka1:9092,kafka2:9092"),
+                new("See how Debezium's events would be stored", $"{Example} kafka1:9092 --format debezium --dry-run"),
+                new("Take the key and the time from fields", $"{Example} kafka1:9092 --key order_id --time created:ms"),
                 new(
                     "Use TLS and SASL",
                     $"{Example} kafka1:9093 --tls --sasl-username cairn --sasl-password-file password.txt"),
             ])
         {
             Notes = "Only an administrator of the store may add a source; an API key is not sufficient. "
-                + "The files are read on this machine, and the server stores their contents encrypted.",
+                + "The files are read on this machine, and the server stores their contents encrypted. "
+                + "An existing source keeps its mapping, unless one of --format, --key, --time, --delete and --metadata is given.",
             FindRefusal = flag => flag == "--sasl-password"
                 ? "other users can see a command line, so use --sasl-password-file"
                 : null,
         };
         command.Add(_name);
         SourceOptions options = new(command);
-        return SetAction(command, WriteMessage, async (parsed, client) =>
+        return SetAction(command, Write, async (parsed, client) =>
         {
             try
             {
+                if (options.NeedsMappings(parsed) && !(await client.GetAsync(Route, CancellationToken.None)).TryGetProperty("formats", out _))
+                {
+                    throw new TablesException("This server's release supports neither mappings nor a dry run. Upgrade it.");
+                }
+
                 return await client.CallAsync(HttpMethod.Put, GetPath(parsed), await options.ReadAsync(parsed));
             }
             catch (TablesException refusal) when (refusal.Status == HttpStatusCode.Forbidden && client.HasKey)
@@ -75,6 +83,12 @@ internal sealed class SourceCommand(Func<ParseResult, Func<TablesClient, Task<in
                     + "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to the credentials of an administrator.");
             }
         });
+
+        static int Write(JsonElement response, TextWriter output)
+        {
+            SourceText.WriteAdded(response, output);
+            return ExitCodes.Success;
+        }
     }
 
     private CommandWithExamples BuildList()

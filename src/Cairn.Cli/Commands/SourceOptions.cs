@@ -24,6 +24,28 @@ internal sealed class SourceOptions
         "position",
         "Where to begin: earliest (the default), latest, or a time such as 2026-01-31T08:00:00Z.");
 
+    private readonly Option<string?>[] _mapping =
+    [
+        NamedCommand.Text(
+            "--format",
+            "json|connect|debezium",
+            "json is the default. connect unwraps Kafka Connect's schema and payload. debezium applies change events."),
+        NamedCommand.Text("--time", "field[:s|ms|us|ns]", "The field with the row's time. A number needs its unit."),
+        NamedCommand.Text("--delete", "tombstone|field=value", "What deletes a row. A tombstone's row is found by Kafka's key."),
+    ];
+
+    private readonly Option<string[]> _key = new("--key")
+    {
+        Description = "The field that identifies the row, or kafka_key for Kafka's key. Repeat it for several fields.",
+        HelpName = "field",
+    };
+
+    private readonly Option<bool> _metadata =
+        new("--metadata") { Description = "Store the columns kafka_key, kafka_partition and kafka_offset." };
+
+    private readonly Option<bool> _dryRun =
+        new("--dry-run") { Description = "Show the first rows as they would be stored, and change nothing." };
+
     private readonly Option<string?> _username = NamedCommand.Text("--sasl-username", "name", "The SASL user.");
 
     private readonly Option<string?> _password = NamedCommand.Text(
@@ -50,17 +72,35 @@ internal sealed class SourceOptions
     {
         Array.ForEach(_required, option => option.Required = true);
         _mechanism.AcceptOnlyFromAmong("plain", "sha256", "sha512");
-        Option[] all = [.. _required, _start, _username, _password, _mechanism, _tls, _skipVerify, .. _pemFiles];
+        Option[] all =
+        [
+            .. _required, _start, _mapping[0], _key, .. _mapping[1..], _metadata, _dryRun, _username, _password, _mechanism, _tls,
+            _skipVerify, .. _pemFiles,
+        ];
         Array.ForEach(all, command.Add);
     }
+
+    /// <summary>Whether an option is given that a server without mappings would ignore.</summary>
+    public bool NeedsMappings(ParseResult parsed) =>
+        _mapping.Concat<Option>([_key, _metadata, _dryRun]).Any(option => parsed.GetResult(option) is { Implicit: false });
 
     /// <exception cref="UsageException">An option is missing, or a file cannot be used.</exception>
     public async Task<JsonObject> ReadAsync(ParseResult parsed)
     {
         JsonObject body = [];
-        foreach (Option<string?> option in _required.Concat([_start, _username, _mechanism]).Where(IsSet))
+        foreach (Option<string?> option in _required.Concat([_start, .. _mapping, _username, _mechanism]).Where(IsSet))
         {
             body[GetField(option)] = parsed.GetValue(option);
+        }
+
+        foreach (Option<bool> option in new[] { _metadata, _dryRun }.Where(parsed.GetValue))
+        {
+            body[GetField(option)] = true;
+        }
+
+        if (parsed.GetValue(_key) is [_, ..] fields)
+        {
+            body["key"] = new JsonArray([.. fields.Select(field => JsonValue.Create(field))]);
         }
 
         if (IsSet(_username) || IsSet(_password) || IsSet(_mechanism))

@@ -4,6 +4,7 @@ using Cairn.Import.Text;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Service;
 using Cairn.Tables.Writing;
@@ -37,7 +38,8 @@ public sealed class FileImport(TableService tables, ISqlEngine engine)
         TableDescription? target = await FindAsync(table, cancellationToken);
         KeyValuePair<string, string>[] known = ListTypes(target);
         options = target is { IsExact: true } ? options.ForExactTable() : options;
-        options = options with { TableTypes = known.ToDictionary() };
+        KeyNames names = await tables.Loads.ReadNamesAsync(table, cancellationToken);
+        options = options with { TableTypes = known.ToDictionary(), Names = names };
         LoadReceipt receipt;
         if (await FindParquetAsync(file, cancellationToken) is { } parquet)
         {
@@ -48,11 +50,13 @@ public sealed class FileImport(TableService tables, ISqlEngine engine)
             ImportedRows rows = rest is null
                 ? Read(new BufferedStream(file, BufferBytes), options, notes, cancellationToken)
                 : JsonRows.Read(FindJson(file, options)!.OpenUtf8(), options, notes, rest: rest);
+            await tables.Loads.RecordNamesAsync(table, names, rows.Columns, cancellationToken);
             receipt = await LoadRowsAsync(table, rows, cancellationToken);
         }
 
-        string[] added = [.. ListTypes(await FindAsync(table, cancellationToken))
-            .Except(known).Select(type => $"{type.Key} {type.Value}")];
+        TableDescription? loaded = await FindAsync(table, cancellationToken);
+        string[] added = [.. ListTypes(loaded).Except(known).Select(type => $"{type.Key} {type.Value}")];
+        notes.AddRange(added.Length > 0 && loaded!.Settings.WarnOfColumns(loaded.Columns.Count) is { } warning ? [warning] : []);
         notes.InsertRange(0, added.Length > 0 ? [$"New columns: {string.Join(", ", added)}."] : []);
         return Report(receipt, notes);
     }
@@ -63,11 +67,10 @@ public sealed class FileImport(TableService tables, ISqlEngine engine)
     {
         List<string> notes = [];
         ParquetUpload? parquet = await FindParquetAsync(file, cancellationToken);
+        ParquetImport? import = parquet is null ? null : new(parquet, options, notes);
         using QueryOutput? lines =
-            parquet is null ? null : await engine.ReadParquetAsync(parquet, LoadPreview.ShownRows, cancellationToken);
-        ImportedRows imported = parquet is null
-            ? Read(new BufferedStream(file, BufferBytes), options, notes, cancellationToken)
-            : new ParquetImport(parquet, options, notes).Read(lines!);
+            import is null ? null : await engine.ReadParquetAsync(import.Readable, LoadPreview.ShownRows, cancellationToken);
+        ImportedRows imported = import?.Read(lines!) ?? Read(new BufferedStream(file, BufferBytes), options, notes, cancellationToken);
         (LoadPreview preview, LoadReceipt receipt) =
             await imported.PassToAsync(rows => tables.Loads.PreviewAsync(imported.Columns, rows, cancellationToken), cancellationToken);
         return (preview, Report(receipt with { Rows = parquet?.Rows ?? receipt.Rows }, notes));
@@ -106,6 +109,7 @@ public sealed class FileImport(TableService tables, ISqlEngine engine)
 
     private static ImportReport Report(LoadReceipt receipt, List<string> notes)
     {
+        notes.AddRange(receipt.Notes);
         notes.AddRange(receipt.Misfits.Take(NamedMisfits).Select(misfit => $"Row {misfit.Index + 1}: {misfit.Message}"));
         if (receipt.MisfitRows > NamedMisfits)
         {
@@ -123,12 +127,13 @@ public sealed class FileImport(TableService tables, ISqlEngine engine)
         string table, ParquetUpload file, ImportOptions options, List<string> notes, CancellationToken cancellationToken)
     {
         ParquetImport import = new(file, options, notes);
+        await tables.Loads.RecordNamesAsync(table, options.Names!, import.Declared, cancellationToken);
         if (await import.TryCopyAsync(tables.Loads, table, cancellationToken) is { } copied)
         {
             return copied;
         }
 
-        using QueryOutput lines = await engine.ReadParquetAsync(file, file.Rows, cancellationToken);
+        using QueryOutput lines = await engine.ReadParquetAsync(import.Readable, file.Rows, cancellationToken);
         return await LoadRowsAsync(table, import.Read(lines), cancellationToken);
     }
 

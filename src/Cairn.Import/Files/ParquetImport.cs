@@ -13,25 +13,30 @@ namespace Cairn.Import.Files;
 /// </remarks>
 internal sealed class ParquetImport(ParquetUpload file, ImportOptions options, List<string> notes)
 {
-    private readonly ResultColumn[] _cleaned = [.. file.Columns.Select(column => column with { Name = ColumnName.Clean(column.Name) })];
+    private readonly ResultColumn[] _cleaned = [.. file.Columns.Zip(
+        options.NameColumns(file.Titles), (column, name) => column with { Name = name })];
 
-    private ColumnDeclaration[] Declared => [.. _cleaned
-        .Where(column => column.Name != options.IdColumn && column.Name != options.TimestampColumn)
-        .Select(column => new ColumnDeclaration(column.Name, options.FindType(column.Name) ?? TypeOf(column.Type)))];
+    public ColumnDeclaration[] Declared => [.. _cleaned.Zip(file.Titles)
+        .Where(each => each.First.Name != options.IdColumn && each.First.Name != options.TimestampColumn)
+        .Select(each => new ColumnDeclaration(each.First.Name, FindWantedType(each.First.Name, each.Second) ?? TypeOf(each.First.Type)))];
+
+    /// <summary>The file under the names that its rows should have as JSON lines.</summary>
+    public ParquetUpload Readable => HasTwins ? file with { Columns = _cleaned } : file;
+
+    /// <summary>The engine renames titles that differ only in case, so such rows cannot be read under their titles.</summary>
+    private bool HasTwins => !file.Columns.Select(column => column.Name).SequenceEqual(file.Titles);
 
     /// <summary>Returns null, and loads no rows, if the file has to be read row by row.</summary>
     public async Task<LoadReceipt?> TryCopyAsync(TableLoads loads, string table, CancellationToken cancellationToken)
     {
-        HashSet<string> taken = [];
-        ResultColumn[] named = [.. _cleaned.Select(column => column with { Name = NameInTable(column.Name, taken) })];
+        ResultColumn[] named = [.. _cleaned.Select(column => column with { Name = NameInTable(column.Name) })];
         string? timeType = FindType(options.TimestampColumn);
         bool needsZone = timeType is "timestamp" or "date" && options.TimeZone is not null;
 
         // A row in the form of the API has its columns inside its only member, payload.
         bool mayBeWrapped = Declared is [{ Name: "payload" }] && _cleaned.First(column => column.Name == "payload").Type != "VARCHAR";
         if (file.Rows == 0 || needsZone || mayBeWrapped
-            || named.DistinctBy(column => column.Name).Count() < named.Length
-            || options.FindMissingColumn(_cleaned.Select(column => column.Name)) is not null
+            || options.FindMissingColumn(file.Titles.Select(ColumnName.Clean)) is not null
             || await loads.TryCopyAsync(table, Declared, file with { Columns = named }, cancellationToken) is not { } receipt)
         {
             return null;
@@ -57,13 +62,13 @@ internal sealed class ParquetImport(ParquetUpload file, ImportOptions options, L
         NoteConversions();
         ImportOptions typed = options with
         {
-            TableTypes = Declared.DistinctBy(column => column.Name)
-                .ToDictionary(column => column.Name, column => column.Type),
+            TableTypes = Declared.ToDictionary(column => column.Name, column => column.Type),
         };
         Func<string, bool> isText =
-            file.Columns.Where(column => column.Type == "VARCHAR").Select(column => column.Name).ToHashSet().Contains;
+            Readable.Columns.Where(column => column.Type == "VARCHAR").Select(column => column.Name).ToHashSet().Contains;
         ImportedRows read = JsonRows.Read(lines.Content, typed, notes, mayBeWrapped: false);
-        return new(Declared, read.Rows.Select(item => (item.Line, item.Row with { IsText = isText })));
+        bool hasTwins = HasTwins;
+        return new(Declared, read.Rows.Select(item => (item.Line, item.Row with { IsText = isText, HasColumnNames = hasTwins })));
     }
 
     /// <summary>Lists, structures and whatever else has no counterpart become text.</summary>
@@ -72,15 +77,12 @@ internal sealed class ParquetImport(ParquetUpload file, ImportOptions options, L
     private string? FindType(string name) =>
         _cleaned.Where(column => column.Name == name).Select(column => TypeOf(column.Type)).FirstOrDefault();
 
-    private string NameInTable(string name, HashSet<string> taken)
-    {
-        if (name == options.IdColumn)
-        {
-            return FixedColumns.Id.Name;
-        }
+    /// <summary>The option types can name a reserved title, whose column has a number.</summary>
+    private string? FindWantedType(string name, string title) => options.FindType(name)
+        ?? (FixedColumns.IsReserved(ColumnName.Clean(title)) ? options.Types.GetValueOrDefault(ColumnName.Clean(title)) : null);
 
-        return name == options.TimestampColumn ? FixedColumns.Timestamp.Name : ColumnName.Claim(name, taken);
-    }
+    private string NameInTable(string name) =>
+        name == options.IdColumn ? FixedColumns.Id.Name : name == options.TimestampColumn ? FixedColumns.Timestamp.Name : name;
 
     private void NoteConversions()
     {

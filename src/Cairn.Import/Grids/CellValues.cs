@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Cairn.Tables.Schemas;
 
 namespace Cairn.Import.Grids;
 
@@ -82,7 +83,9 @@ internal static partial class CellValues
             "yyyy-M-d H:m:s.FFFFFF", CultureInfo.InvariantCulture, DateTimeStyles.None, out DateTime local)
                 ? new CellTime(
                     local, time.Groups["hour"].Success, time.Groups["zone"].Success ? TimeSpan.FromMinutes(offset) : null, isShort)
-                : null;
+                : TimeText.TryParse(text, out DateTimeOffset unusual) && time.Groups["zone"].Success && year is > 1 and < 9999
+                    ? new CellTime(DateTime.SpecifyKind(unusual.UtcDateTime, DateTimeKind.Unspecified), true, TimeSpan.Zero, false)
+                    : null;
     }
 
     private static int Whole(Match match, string group) =>

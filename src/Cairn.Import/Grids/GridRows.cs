@@ -40,14 +40,11 @@ internal static class GridRows
             throw TableException.Invalid($"The file has {layout.Columns.Count} columns, but the limit is {TableLimits.Columns}.");
         }
 
-        HashSet<string> taken = [], own = [options.IdColumn, options.TimestampColumn];
-        ColumnSurvey[] columns = [.. layout.Columns.Select(column =>
+        string[] names = options.NameColumns([.. layout.Columns.Select(column => column.Title)]);
+        ColumnSurvey[] columns = [.. layout.Columns.Zip(names, (column, name) =>
         {
-            string cleaned = ColumnName.Clean(column.Title);
-            string name = (options.IsExact || own.Remove(cleaned)) && taken.Add(cleaned)
-                ? cleaned
-                : ColumnName.Claim(cleaned, taken);
-            notes.AddRange(name == cleaned ? [] : [$"The column {Problem.Show(column.Title)} was renamed to {name}: "
+            bool isKept = ColumnName.Clean(name) == ColumnName.Clean(column.Title);
+            notes.AddRange(isKept ? [] : [$"The column {Problem.Show(column.Title)} was renamed to {name}: "
                 + "the original name is already in use."]);
             string? type = name == options.IdColumn ? "string" : name == options.TimestampColumn ? "timestamptz" : null;
             return new ColumnSurvey(column.Index, name, type ?? options.FindType(name));
@@ -64,7 +61,7 @@ internal static class GridRows
         using Utf8JsonWriter json = new(payload, JsonText.Writing);
         foreach (GridRow row in layout.ReadRows())
         {
-            RowInput input = new() { IsText = static _ => true };
+            RowInput input = new() { IsText = static _ => true, HasColumnNames = true };
             payload.ResetWrittenCount();
             json.Reset();
             json.WriteStartObject();

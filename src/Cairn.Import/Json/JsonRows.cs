@@ -17,7 +17,7 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
     private const int MaxNames = 10_000;
 
     private readonly Dictionary<string, string> _cleaned = [];
-    private readonly (byte[]? Raw, Role Role)[] _lastKeys = new (byte[]?, Role)[TableLimits.Columns];
+    private readonly (byte[]? Raw, Role Role, bool IsExact)[] _lastKeys = new (byte[]?, Role, bool)[TableLimits.Columns + 2];
     private readonly JsonPrecision _precision = new(options, notes);
     private bool _hasNotedZone;
 
@@ -138,23 +138,23 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
         try
         {
             _precision.Check(json, members);
-            for ((int index, int place) = (0, 0); index < members.Items.Length; place++)
+            (int idPlace, int timePlace) = (-1, -1);
+            for (int place = 0; place < members.Items.Length; place++)
             {
-                ref readonly JsonMember member = ref members.Items[index];
-                switch (ReadRole(json, member, place))
+                (Role role, bool isExact) = ReadRole(json, members.Items[place], place);
+                idPlace = role == Role.Id && (idPlace < 0 || (isExact && !IsExactAt(idPlace))) ? place : idPlace;
+                timePlace = role == Role.Timestamp && (timePlace < 0 || (isExact && !IsExactAt(timePlace))) ? place : timePlace;
+                hasPayload |= role == Role.Payload;
+            }
+
+            id = idPlace < 0 ? null : ReadText(members.Items[idPlace].ValueIn(json));
+            ReadOnlySpan<byte> timeValue = timePlace < 0 ? [] : members.Items[timePlace].ValueIn(json);
+            time = timePlace < 0 ? null : FindUtc(timeValue) ?? ReadTime(ReadText(timeValue), line);
+            foreach (int place in (ReadOnlySpan<int>)[Math.Max(idPlace, timePlace), Math.Min(idPlace, timePlace)])
+            {
+                if (place >= 0)
                 {
-                    case Role.Id when id is null:
-                        id = ReadText(member.ValueIn(json));
-                        members.RemoveAt(index);
-                        break;
-                    case Role.Timestamp when time is null:
-                        time = FindUtc(member.ValueIn(json)) ?? ReadTime(ReadText(member.ValueIn(json)), line);
-                        members.RemoveAt(index);
-                        break;
-                    case var other:
-                        hasPayload |= other == Role.Payload;
-                        index++;
-                        break;
+                    members.RemoveAt(place);
                 }
             }
 
@@ -174,20 +174,24 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
     }
 
     /// <summary>Most rows have the keys of the row before, in the same order.</summary>
-    private Role ReadRole(ReadOnlySpan<byte> json, in JsonMember member, int place)
+    /// <returns>Also whether the key is spelled as its column is, which makes it win over a similar one.</returns>
+    private (Role Role, bool IsExact) ReadRole(ReadOnlySpan<byte> json, in JsonMember member, int place)
     {
-        ref (byte[]? Raw, Role Role) last = ref _lastKeys[place % TableLimits.Columns];
+        ref (byte[]? Raw, Role Role, bool IsExact) last = ref _lastKeys[place];
         if (!member.KeyIn(json).SequenceEqual(last.Raw))
         {
-            string name = Clean(member.DecodeKey(json));
-            last = (member.KeyIn(json).ToArray(), name == options.IdColumn ? Role.Id
+            string key = member.DecodeKey(json), name = Clean(key);
+            Role role = name == options.IdColumn ? Role.Id
                 : name == options.TimestampColumn ? Role.Timestamp
                 : name == "payload" && !(options.IsExact && options.TableTypes.ContainsKey(name)) ? Role.Payload
-                : Role.Column);
+                : Role.Column;
+            last = (member.KeyIn(json).ToArray(), role, key == name);
         }
 
-        return last.Role;
+        return (last.Role, last.IsExact);
     }
+
+    private bool IsExactAt(int place) => _lastKeys[place].IsExact;
 
     private string Clean(string key) =>
         _cleaned.TryGetValue(key, out string? name) ? name : _cleaned.Count < MaxNames

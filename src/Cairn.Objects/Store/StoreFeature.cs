@@ -52,4 +52,7 @@ public enum StoreFeature
 
     /// <summary>The fence that a purge sets in a table.</summary>
     TablePurges = ProtocolRange.WithIntegrity,
+
+    /// <summary>The mappings of Kafka sources, and the deletions that they put into the log.</summary>
+    SourceMappings = TablePurges,
 }

@@ -65,7 +65,7 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     public async Task<IReadOnlyList<DataFile>> DeleteAsync(DeleteJob job, FileLease files, CancellationToken cancellationToken)
     {
         ChoosePartition(job.From.Columns);
-        await MakeTableAsync(Hits, PositionSql.SelectChosen(job, files), cancellationToken);
+        await MakeTableAsync(Hits, PositionSql.SelectChosen(job, files, worker.InputPath), cancellationToken);
         return await FinishOrTidyAsync(WriteDeletesAsync(job.From.Files, cancellationToken), cancellationToken);
     }
 

@@ -10,6 +10,7 @@ using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Parsing;
+using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Sql.Engine;
@@ -196,15 +197,21 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
 
     public Task<ParquetUpload> DescribeParquetAsync(string path, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
     {
-        (List<RowSpan> pieces, int[] cutColumns) = UploadFooter.Read(path, WriterBytes);
+        (List<RowSpan> pieces, IReadOnlyList<ParquetColumn> columns) = UploadFooter.Read(path, WriterBytes);
         WorkerRequest request = new(WorkerAction.Describe, $"SELECT * FROM {ScanSql.Read([path])}");
         WorkerAnswer shape = await _writers.RunAsync(WriteTimeout, (worker, stop) => worker.CallAsync(request, stop), cancellationToken);
-        return new ParquetUpload(path, shape.Columns, pieces) { CutColumns = cutColumns };
+        ParquetUpload file = new(path, shape.Columns, pieces)
+        {
+            CutColumns = [.. Enumerable.Range(0, columns.Count).Where(index => columns[index].LosesNanoseconds)],
+        };
+        string[] titles = [.. columns.Select(column => column.Field.Name)];
+        return titles.DistinctBy(ColumnName.Fold).Count() < titles.Length ? file with { Titles = titles } : file;
     });
 
     public Task<QueryOutput> ReadParquetAsync(ParquetUpload file, long rows, CancellationToken cancellationToken)
     {
-        string select = $"SELECT * FROM {ScanSql.Read([file.Path])}{(rows < file.Rows ? $" LIMIT {rows}" : "")}";
+        string names = SqlText.List(file.Columns.Select(column => SqlText.Name(column.Name)));
+        string select = $"SELECT * FROM {ScanSql.Read([file.Path])} AS source({names}){(rows < file.Rows ? $" LIMIT {rows}" : "")}";
         WorkerRequest request = new(WorkerAction.Query, select) { MaxBytes = MaxUnpackedBytes };
         return OnLocalFilesAsync(() =>
             _readers.RunAsync(WriteTimeout, (worker, stop) => worker.ReadResultAsync(request, stop), cancellationToken));

@@ -16,9 +16,9 @@ internal static class UploadFooter
     private const int MaxPieces = 100_000;
 
     /// <summary>Joins small row groups and splits large ones, for a worker with this much memory.</summary>
-    /// <returns>The pieces, and the positions of the columns whose nanoseconds DuckDB drops on reading.</returns>
+    /// <returns>The pieces, and the columns.</returns>
     /// <exception cref="TableException">Invalid: the file cannot be loaded.</exception>
-    public static (List<RowSpan> Pieces, int[] CutColumns) Read(string path, long memoryBytes)
+    public static (List<RowSpan> Pieces, IReadOnlyList<ParquetColumn> Columns) Read(string path, long memoryBytes)
     {
         using SafeFileHandle file = File.OpenHandle(path, share: FileShare.ReadWrite);
         try
@@ -31,9 +31,7 @@ internal static class UploadFooter
                     + "Export it as a narrower decimal or as text.");
             }
 
-            List<RowSpan> pieces = Divide(fields, memoryBytes);
-            IReadOnlyList<ParquetColumn> columns = ParquetFooter.From(fields, RandomAccess.GetLength(file)).Columns;
-            return (pieces, [.. Enumerable.Range(0, columns.Count).Where(index => columns[index].LosesNanoseconds)]);
+            return (Divide(fields, memoryBytes), ParquetFooter.From(fields, RandomAccess.GetLength(file)).Columns);
         }
         catch (InvalidDataException failure)
         {

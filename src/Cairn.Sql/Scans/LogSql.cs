@@ -16,6 +16,9 @@ internal static class LogSql
 
     public const string Line = "\"cairn.line\"";
 
+    /// <summary>With unique ids: it is null unless the row is a deletion.</summary>
+    public const string Deleted = $"\"{RowShape.DeletedField}\"";
+
     /// <summary>For rows that are read once, and need no number of their object.</summary>
     public static string Write(string path, TableScan scan)
     {
@@ -53,7 +56,7 @@ internal static class LogSql
             }
         }
 
-        return Select(path, scan, scan.HasUniqueIds ? [Object, Written, Line] : [Object]);
+        return Select(path, scan, scan.HasUniqueIds ? [Object, Written, Line, Deleted] : [Object]);
     }
 
     // A larger buffer would lie on the heap of large objects, where each flush would leave one until a full collection.

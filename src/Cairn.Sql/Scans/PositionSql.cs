@@ -34,7 +34,10 @@ internal static class PositionSql
             : null;
 
     /// <summary>Selects the rows that a job chooses.</summary>
-    public static string SelectChosen(DeleteJob job, FileLease files)
+    /// <param name="job">The job.</param>
+    /// <param name="files">Its local files.</param>
+    /// <param name="logPath">Where the log of its keys can be written for the worker.</param>
+    public static string SelectChosen(DeleteJob job, FileLease files, string logPath)
     {
         (int Index, ScanFile Item)[] all = [.. job.From.Files.Index()];
         List<string> parts = [];
@@ -57,9 +60,10 @@ internal static class PositionSql
         if (isLocated.Contains(false))
         {
             string key = SqlText.Key(job.From.Columns);
+            string? log = keys.Log.Count > 0 ? $"({LogSql.Write(logPath, keys)})" : null;
             parts.Add($"SELECT {Columns} FROM ({ScanSql.SelectWithPositions(job.From.Columns, isLocated[false], files)}) "
                 + $"{(job.IsInverted ? "ANTI" : "SEMI")} JOIN "
-                + $"(SELECT {key} FROM ({ScanSql.Select(keys, files, null, false)})) USING ({key})");
+                + $"(SELECT {key} FROM ({ScanSql.Select(keys, files, log, false)})) USING ({key})");
         }
 
         return Unite(parts);

@@ -50,6 +50,7 @@ internal static class ScanSql
         {
             parts.Add($"SELECT {names} FROM {log}" + (scan.HasUniqueIds
                 ? $" QUALIFY row_number() OVER (PARTITION BY {key} ORDER BY {LogSql.Written} DESC, {LogSql.Line} DESC) = 1"
+                    + $" AND {LogSql.Deleted} IS NULL"
                 : ""));
         }
 

@@ -20,6 +20,7 @@ internal static class SettingRules
             { BufferSize: < 0 or > MaxBufferRows } => $"buffer_size must be between 0 and {MaxBufferRows}.",
             { FlushIntervalSeconds: < 0 or > MaxFlushSeconds } => $"flush_interval_seconds must be between 0 and {MaxFlushSeconds}.",
             { RetentionDays: < 0 or > MaxRetentionDays } => $"retention_days must be between 0 (keep all rows) and {MaxRetentionDays}.",
+            { AutoColumns: < 0 or > TableLimits.Columns } => $"auto_columns must be between 0 and {TableLimits.Columns}.",
             { IdStrategy: not ("uuid" or "snowflake" or "custom" or "user_provided") } =>
                 "id_strategy must be uuid, snowflake, custom or user_provided.",
             { IdMaxLength: < 0 or > TableLimits.IdLength } => $"id_validation.max_length must be between 1 and {TableLimits.IdLength}.",

@@ -4,11 +4,11 @@ namespace Cairn.Tables.Catalog;
 
 /// <summary>The part of a table's state that writers of rows need. Its size does not grow with the table's history.</summary>
 /// <remarks>Purpose: a node takes rows for many more tables than it can keep the whole metadata of.</remarks>
-internal sealed class TableOutline
+internal sealed record TableOutline
 {
     private const int BaseBytes = 1536;
 
-    // For each column or lane.
+    // For each column, lane or spelling.
     private const int ItemBytes = 160;
 
     public required string Id { get; init; }
@@ -44,7 +44,9 @@ internal sealed class TableOutline
 
     public required RowShape Shape { get; init; }
 
-    public required int ColumnCount { get; init; }
+    public int ColumnCount => Shape.Columns.Count;
+
+    public Spellings Spellings { get; init; } = Spellings.None;
 
     /// <summary>The names of the columns of the primary key, in its order. Empty if the table has none.</summary>
     public IReadOnlyList<string> PrimaryKey => Settings.HasUniqueIds ? Shape.KeyNames : [];
@@ -56,7 +58,22 @@ internal sealed class TableOutline
         !IsExact || Shape.IdColumn is { Type: "string" or "int" or "long" or "uuid", Rules.Type: not ColumnRules.Json };
 
     /// <summary>An estimate of its memory.</summary>
-    public long SizeBytes => BaseBytes + ((long)ItemBytes * (ColumnCount + Folded.Count + Offsets.Count));
+    public long SizeBytes => BaseBytes + ((long)ItemBytes * (ColumnCount + Folded.Count + Offsets.Count + (2 * Spellings.Names.Count)));
+
+    /// <summary>Describes a table that is not stored, for a preview.</summary>
+    public static TableOutline OfNewTable(TableSettings settings, IReadOnlyList<Column> columns) => new()
+    {
+        Id = "",
+        ETag = "",
+        Name = TableName.Parse("preview"),
+        Dropped = null,
+        IsManaged = true,
+        Settings = settings,
+        Folded = new Dictionary<string, long>(),
+        Offsets = new Dictionary<string, PartitionOffset>(),
+        SchemaId = 0,
+        Shape = new RowShape(columns),
+    };
 
     public bool IsCalled(TableName name) => Dropped is null && Name == name;
 

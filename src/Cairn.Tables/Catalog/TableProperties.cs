@@ -13,6 +13,9 @@ internal static class TableProperties
     /// <summary>The built-in columns that CREATE TABLE declared. An INSERT without a column list may omit the others.</summary>
     public const string Declared = "cairn.declared-columns";
 
+    /// <inheritdoc cref="Schemas.Spellings"/>
+    public const string Spellings = "cairn.spellings";
+
     /// <summary>For each lane, the last number that is in the files.</summary>
     public const string Folded = "cairn.log.folded";
 

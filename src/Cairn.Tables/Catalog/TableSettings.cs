@@ -44,9 +44,21 @@ public sealed record TableSettings
     /// <summary>A row with a value that does not fit its column is refused. Otherwise the value goes to the column _rest.</summary>
     public bool RejectsMisfits { get; init; }
 
+    /// <summary>A new key becomes a column only while the table has fewer columns than this. Null means the general limit.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? AutoColumns { get; init; }
+
     /// <summary>Columns by which rows are sorted within a file, before the timestamp.</summary>
     public IReadOnlyList<string> SortBy { get; init; } = [];
 
     /// <summary>Free text for the user; Cairn does not read it.</summary>
     public IReadOnlyDictionary<string, string> Properties { get; init; } = new Dictionary<string, string>();
+
+    internal int MaxAutoColumns => AutoColumns ?? TableLimits.Columns;
+
+    /// <summary>Returns a warning if a table with this many columns has used nine tenths of those that it adds for new keys.</summary>
+    public string? WarnOfColumns(int count) => count * 10 < MaxAutoColumns * 9 || count > MaxAutoColumns + 1
+        ? null
+        : $"The table has {count} columns. From {MaxAutoColumns} on, the values of new keys go to the column _rest. Group rarely used "
+            + $"fields into one nested JSON object. {TableLimits.ColumnRemedy}";
 }

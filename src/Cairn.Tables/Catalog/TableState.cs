@@ -31,8 +31,9 @@ internal sealed class TableState
             Offsets = Decode<Dictionary<string, PartitionOffset>>(TableProperties.Offsets) ?? [],
             IsFenced = properties.ContainsKey(TableProperties.Fence),
             SchemaId = metadata.SchemaId,
-            ColumnCount = metadata.Columns.Count,
             Shape = new RowShape(metadata.Columns),
+            Spellings = Spellings.Decode(
+                properties.GetValueOrDefault(TableProperties.Spellings), $"The property {TableProperties.Spellings} in {root.Metadata}"),
         };
     }
 

@@ -1,18 +1,25 @@
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
+using Cairn.Tables.Log;
 
 namespace Cairn.Tables.Core;
 
 /// <summary>In a table with unique IDs, deletes the stored rows that new data files replace.</summary>
-internal sealed class Replacements(TableCore core)
+/// <param name="core">Has the key index and the engine.</param>
+/// <param name="log">The log objects from which the new files were written, if there are any.</param>
+internal sealed class Replacements(TableCore core, IReadOnlyList<LogObject>? log = null)
 {
     /// <summary>Writes the deletes for the rows that new data files replace in older ones.</summary>
     public Task<IReadOnlyList<DataFile>> DeleteAsync(
         TableState state, IEnumerable<DataFile> written, IReadOnlyList<ScanFile> older, CancellationToken cancellationToken)
     {
         TableScan stored = new(state.Id, state.Metadata.Columns, older, [], HasUniqueIds: false);
-        TableScan keys = stored with { Files = [.. written.Select(file => new ScanFile(file, []))] };
+
+        // The files lack the keys of deletions.
+        TableScan keys = log?.Any(item => item.Header.Deletions > 0) == true
+            ? stored with { Files = [], Log = [.. log.Select(item => item.NamedAsIn(state.Metadata))] }
+            : stored with { Files = [.. written.Select(file => new ScanFile(file, []))] };
         return core.Keys.DeleteReplacedAsync(new DeleteJob(stored, state.Target, keys), cancellationToken);
     }
 

@@ -9,6 +9,7 @@ using Cairn.Tables.Inventory;
 using Cairn.Tables.Keys;
 using Cairn.Tables.Log;
 using Cairn.Tables.Nodes;
+using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 
@@ -259,6 +260,37 @@ internal sealed class TableCore
         return await Roots.EditAsync(state.Id, Extend, cancellationToken) is { } extended
             ? await EnsureColumnsAsync(extended, rows, cancellationToken)
             : state;
+    }
+
+    /// <summary>Commits the columns that keys have been given.</summary>
+    /// <param name="tableId">The table.</param>
+    /// <param name="names">Has the additions.</param>
+    /// <param name="isUsed">Says whether a column has been given a value.</param>
+    /// <param name="cancellationToken">The change may or may not take effect.</param>
+    /// <returns>The table afterward. Null if another writer has chosen other columns first.</returns>
+    public async Task<TableState?> TryRecordSpellingsAsync(
+        string tableId, KeyNames names, Func<string, bool> isUsed, CancellationToken cancellationToken)
+    {
+        TableState? seen = null;
+        seen = await Roots.EditAsync(tableId, Record, cancellationToken) ?? seen;
+        return seen is not null && names.MergeInto(seen.Outline.Spellings, isUsed) == seen.Outline.Spellings ? seen : null;
+
+        MetadataEdit? Record(TableState newest) =>
+            names.MergeInto((seen = newest).Outline.Spellings, isUsed) is { } merged && merged != newest.Outline.Spellings
+                ? Roots.Edit(newest).SetProperty(TableProperties.Spellings, merged.Json)
+                : null;
+    }
+
+    /// <summary>Commits those of these columns that the table does not have.</summary>
+    public async Task<TableState> DeclareColumnsAsync(
+        TableState state, IReadOnlyList<ColumnDeclaration> declared, CancellationToken cancellationToken)
+    {
+        MetadataEdit? Declare(TableState newest) =>
+            SchemaPlan.Declare((state = newest).Metadata.Columns, newest.Metadata.LastColumnId, declared) is var columns
+            && columns.Count > newest.Metadata.Columns.Count
+                ? Roots.Edit(newest).SetColumns(columns)
+                : null;
+        return await Roots.EditAsync(state.Id, Declare, cancellationToken) ?? state;
     }
 
     /// <summary>Commits a change of files, unless a file that it relies on has changed. If not, its new files are deleted.</summary>

@@ -137,8 +137,8 @@ public sealed class TableDefinitions
         static DateTimeOffset? Time(long? microseconds) => microseconds is { } known ? TimeText.FromMicroseconds(known) : null;
 
         LogHeader[] timed =
-            [.. log.Where(item => !item.HasFieldIds && item.Header.Rows > 0).Select(item => item.Header)];
-        long logRows = log.Sum(item => (long)item.Header.Rows);
+            [.. log.Where(item => !item.HasFieldIds && item.Header.Rows > item.Header.Deletions).Select(item => item.Header)];
+        long logRows = log.Sum(item => (long)item.Header.Rows - item.Header.Deletions);
         return new TableStatistics
         {
             Rows = logRows + files.Scans.Sum(scan => scan.File.Rows)

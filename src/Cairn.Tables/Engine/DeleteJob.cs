@@ -6,7 +6,8 @@ namespace Cairn.Tables.Engine;
 /// <param name="From">The data files. It has no log.</param>
 /// <param name="Target">Where the delete files go.</param>
 /// <param name="Keys">
-/// The live rows with one of its keys are chosen. If this is null, the rows are chosen that the files' position deletes already name.
+/// The live rows with one of its keys are chosen, which includes the keys of deletions in its log. If this is null, the rows are chosen
+/// that the files' position deletes already name.
 /// </param>
 public sealed record DeleteJob(TableScan From, FileTarget Target, TableScan? Keys)
 {

@@ -11,5 +11,8 @@ public sealed record ParquetUpload(string Path, IReadOnlyList<ResultColumn> Colu
     /// <summary>The positions of the columns whose times the engine reads without their nanoseconds.</summary>
     public IReadOnlyList<int> CutColumns { get; init; } = [];
 
+    /// <summary>The names as the file has them. In Columns, the engine has numbered those that differ only in case.</summary>
+    public IReadOnlyList<string> Titles { get; init; } = [.. Columns.Select(column => column.Name)];
+
     public long Rows => Pieces is [.., var last] ? last.Last + 1 : 0;
 }

@@ -9,7 +9,7 @@ namespace Cairn.Tables.Engine;
 /// <param name="Columns">In the order in which they are shown.</param>
 /// <param name="Files">Data files.</param>
 /// <param name="Log">Rows that are in no file yet.</param>
-/// <param name="HasUniqueIds">The last row of an id in the log hides all other rows of that id.</param>
+/// <param name="HasUniqueIds">The last row of an id in the log hides all other rows of that id, and so does a deletion.</param>
 public sealed record TableScan(
     string TableId, IReadOnlyList<Column> Columns, IReadOnlyList<ScanFile> Files, IReadOnlyList<LogObject> Log, bool HasUniqueIds)
 {

@@ -19,7 +19,6 @@ internal sealed class Flusher(TableCore core)
     private const int Rounds = 100;
 
     private readonly IdleLanes _idle = new(core.Parts);
-    private readonly Replacements _replacements = new(core);
 
     /// <summary>Returns once every row that was acknowledged before the call is in a file.</summary>
     public async Task<TableState> FlushAllAsync(TableName name, CancellationToken cancellationToken)
@@ -85,7 +84,7 @@ internal sealed class Flusher(TableCore core)
             LogEntry[] entries = [.. chosen.Select(item => item.Entry)];
             FileChange change =
                 FileChange.Of(files) with { IsFlush = true, IsValidAsync = stop => core.Log.IsAsListedAsync(view, entries, stop) };
-            TableCore.Rebase? rebase = state.Settings.HasUniqueIds ? _replacements.RebaseAsync : null;
+            TableCore.Rebase? rebase = state.Settings.HasUniqueIds ? new Replacements(core, rows).RebaseAsync : null;
             if (await core.CommitFilesAsync(state, change, Begin, rebase, cancellationToken) is not { } folded) // (4)
             {
                 return view.State;
@@ -126,7 +125,7 @@ internal sealed class Flusher(TableCore core)
             await core.Parts.Engine.WriteAsync(new WriteJob(scan, state.Target with { MovesRows = isFlush }), cancellationToken);
         try
         {
-            return [.. written, .. await _replacements.DeleteAsync(state, written, replaced, cancellationToken)];
+            return [.. written, .. await new Replacements(core, rows).DeleteAsync(state, written, replaced, cancellationToken)];
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {

@@ -52,17 +52,18 @@ internal sealed class KeyLocator(TableEnvironment parts, ISqlEngine engine, Acti
                 : scan;
     }
 
-    /// <summary>Writes the deletes for those live rows of a scan whose keys the new data files have.</summary>
+    /// <summary>Writes the deletes for those live rows of a scan whose keys the new data files or log objects have.</summary>
     public async Task<IReadOnlyList<DataFile>> DeleteReplacedAsync(DeleteJob job, CancellationToken cancellationToken)
     {
         TableScan stored = job.From, keys = job.Keys!;
-        if (keys.Files.Count > 0 && await FindSearchAsync(stored, cancellationToken) is { } search)
+        bool hasKeys = keys.Files.Count + keys.Log.Count > 0;
+        if (hasKeys && await FindSearchAsync(stored, cancellationToken) is { } search)
         {
             await using Stream entries = await engine.ListKeysAsync(keys, cancellationToken);
             stored = stored with { Files = [.. (await search(entries, cancellationToken)).Where(rows => rows.KeyRows is not [])] };
         }
 
-        return keys.Files.Count == 0 || stored.Files.Count == 0
+        return !hasKeys || stored.Files.Count == 0
             ? []
             : await engine.DeleteAsync(job with { From = stored }, cancellationToken);
     }

@@ -28,6 +28,16 @@ internal sealed record LogHeader(
     /// <summary>Format 2 with an offset.</summary>
     public const int ExactSourceFormat = 4;
 
+    /// <summary>Format 3 with deletions, which earlier releases would read as rows.</summary>
+    public const int DeletingFormat = 5;
+
+    /// <summary>Format 4 with deletions.</summary>
+    public const int ExactDeletingFormat = 6;
+
+    /// <summary>How many of the lines delete a row. They have no timestamp.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Deletions { get; init; }
+
     /// <summary>The version of the table's root just before the object was written. Earlier releases do not record it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Version { get; init; }

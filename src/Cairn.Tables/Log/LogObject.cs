@@ -32,7 +32,7 @@ public sealed class LogObject
     public bool IsInTimeOrder { get; private init; }
 
     /// <summary>The keys of its rows are the field IDs of their columns, and not the names.</summary>
-    public bool HasFieldIds => Header.Format is LogHeader.ExactFormat or LogHeader.ExactSourceFormat;
+    public bool HasFieldIds => Header.Format is LogHeader.ExactFormat or LogHeader.ExactSourceFormat or LogHeader.ExactDeletingFormat;
 
     internal LogHeader Header { get; }
 
@@ -82,12 +82,18 @@ public sealed class LogObject
     {
         LogHeader header = Describe([batch], written, schema) with
         {
-            Format = batch.IsExact ? LogHeader.ExactSourceFormat : LogHeader.SourceFormat,
+            Format = (batch.IsExact, batch.Deletions) switch
+            {
+                (false, 0) => LogHeader.SourceFormat,
+                (true, 0) => LogHeader.ExactSourceFormat,
+                (false, _) => LogHeader.DeletingFormat,
+                (true, _) => LogHeader.ExactDeletingFormat,
+            },
+            Deletions = batch.Deletions,
             Offset = offset,
         };
-        return batch.Rows == 0
-            ? GzipLines.Pack(JsonText.Encode(header with { Oldest = written, Newest = written }), [])
-            : GzipLines.Pack(JsonText.Encode(header), [batch.Lines]);
+        header = batch.Rows == batch.Deletions ? header with { Oldest = written, Newest = written } : header;
+        return GzipLines.Pack(JsonText.Encode(header), batch.Rows == 0 ? [] : [batch.Lines]);
     }
 
     /// <summary>For rows that go straight to a worker. They stay in the batch's buffer.</summary>
@@ -99,7 +105,7 @@ public sealed class LogObject
     {
         (ReadOnlyMemory<byte> first, ReadOnlyMemory<byte> lines) = GzipLines.Unpack(content, Name(key));
         LogHeader header = JsonText.Decode<LogHeader>(first.Span, Name(key));
-        return header.Format is < LogHeader.CurrentFormat or > LogHeader.ExactSourceFormat
+        return header.Format is < LogHeader.CurrentFormat or > LogHeader.ExactDeletingFormat
             ? throw new TableException(TableError.Damaged, $"A newer version of Cairn wrote {key}. Upgrade this node.")
             : header.SizeBytes == lines.Length ? new LogObject(key, header, content) : throw GzipLines.Damaged(Name(key));
     }
@@ -115,7 +121,7 @@ public sealed class LogObject
         if (HasFieldIds)
         {
             // Such rows were written during the restore. They count as earlier, so the restore has undone them.
-            return IsNarrowedByRestore(schema, table) ? new(Identity, Header with { Rows = 0 }, null) : this;
+            return IsNarrowedByRestore(schema, table) ? new(Identity, Header with { Rows = 0, Deletions = 0 }, null) : this;
         }
 
         if (_renamed is not { } known || known.Item1 != table.SchemaId)

@@ -1,3 +1,5 @@
+using System.Text;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Schemas;
 
@@ -10,9 +12,10 @@ internal static class SchemaPlan
 {
     /// <summary>Adds a column for each new key, with a type that holds all its values. Returns the same list if none is new.</summary>
     public static IReadOnlyList<Column> Extend(TableMetadata table, IReadOnlyList<LogObject> log) =>
-        Extend(table.Columns, table.LastColumnId, [.. log.Select(item => item.NamedAsIn(table))]);
+        Extend(table.Columns, table.LastColumnId, [.. log.Select(item => item.NamedAsIn(table))], () => ReadSettings(table));
 
-    public static IReadOnlyList<Column> Extend(IReadOnlyList<Column> present, int lastId, IReadOnlyList<LogObject> log)
+    public static IReadOnlyList<Column> Extend(
+        IReadOnlyList<Column> present, int lastId, IReadOnlyList<LogObject> log, Func<TableSettings> readSettings)
     {
         HashSet<string> known = [.. present.Select(column => ColumnName.Fold(column.Name))];
         OrderedDictionary<string, ValueKinds> fresh = [];
@@ -24,7 +27,7 @@ internal static class SchemaPlan
         int id = lastId;
         List<Column> columns = [.. present];
         columns.AddRange(fresh
-            .Take(TableLimits.Columns - columns.Count)
+            .Take(fresh.Count == 0 ? 0 : readSettings().MaxAutoColumns - columns.Count)
             .Select(pair => new Column(++id, pair.Key, ColumnTypes.Infer(pair.Value))));
         RowShape shape = new(columns);
         if (!known.Contains(FixedColumns.Rest) && log.Any(item => item.HasMisfits(shape)))
@@ -103,7 +106,7 @@ internal static class SchemaPlan
             throw TableException.Invalid(
                 SqlCondition.TooManyColumns,
                 $"A table can have at most {TableLimits.Columns} columns. Group rarely used fields into one nested "
-                    + "JSON object.");
+                    + $"JSON object. {TableLimits.ColumnRemedy}");
         }
 
         columns.Add(column);
@@ -114,4 +117,8 @@ internal static class SchemaPlan
         string folded = ColumnName.Fold(name);
         return columns.FindIndex(column => ColumnName.Fold(column.Name) == folded);
     }
+
+    private static TableSettings ReadSettings(TableMetadata table) => JsonText.Decode<TableSettings>(
+        Encoding.UTF8.GetBytes(table.Properties.GetValueOrDefault(TableProperties.Settings, "{}")),
+        $"The property {TableProperties.Settings}");
 }

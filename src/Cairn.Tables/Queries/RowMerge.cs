@@ -11,7 +11,8 @@ internal static class RowMerge
     /// <param name="old">The row as a query gives it.</param>
     /// <param name="update">A row with a valid payload.</param>
     /// <param name="isPartial">Values that the payload does not name stay, also those in the column _rest.</param>
-    public static RowInput Apply(ReadOnlyMemory<byte> old, RowInput update, bool isPartial)
+    /// <param name="names">Finds the columns of the payload's keys.</param>
+    public static RowInput Apply(ReadOnlyMemory<byte> old, RowInput update, bool isPartial, KeyNames names)
     {
         using JsonDocument before = JsonDocument.Parse(old), payload = JsonDocument.Parse(update.Payload);
         DateTimeOffset time = update.Timestamp
@@ -30,7 +31,6 @@ internal static class RowMerge
             values[ColumnName.Fold(value.Name)] = value.Value.GetRawText();
         }
 
-        ColumnLookup columns = new(values.Keys);
         if (before.RootElement.TryGetProperty(FixedColumns.Rest, out JsonElement rest) && rest.GetString() is { } text)
         {
             using JsonDocument misfits = JsonDocument.Parse(text);
@@ -41,13 +41,13 @@ internal static class RowMerge
             }
         }
 
-        HashSet<string> taken = [];
-        foreach (JsonProperty value in payload.RootElement.EnumerateObject())
+        JsonProperty[] given = [.. payload.RootElement.EnumerateObject()];
+        foreach ((JsonProperty value, string name) in given.Zip(names.Resolve([.. given.Select(value => value.Name)])))
         {
-            values[ColumnName.Claim(columns.Resolve(value.Name), taken)] = value.Value.GetRawText();
+            values[name] = value.Value.GetRawText();
         }
 
         string merged = string.Join(',', values.Select(pair => $"{JsonText.EncodeText(pair.Key)}:{pair.Value}"));
-        return new RowInput(update.Id, time, Encoding.UTF8.GetBytes($"{{{merged}}}"));
+        return new RowInput(update.Id, time, Encoding.UTF8.GetBytes($"{{{merged}}}")) { HasColumnNames = true };
     }
 }

@@ -64,7 +64,13 @@ public sealed class TableChanges
             ReadOnlyMemory<byte> old = await FindAsync(new TableView(state, []), id, cancellationToken)
                 ?? throw NoRow(name);
             RowBatch batch = new(state.Outline, _ids);
-            batch.Add(RowMerge.Apply(old, row, isPartial), _core.Time.GetUtcNow());
+            batch.Add(RowMerge.Apply(old, row, isPartial, batch.Names), _core.Time.GetUtcNow());
+            if (batch.Names.Additions > 0
+                && await _core.TryRecordSpellingsAsync(state.Id, batch.Names, batch.Kinds.ContainsKey, cancellationToken) is null)
+            {
+                throw new TableException(TableError.Conflict, $"The columns of the table {name} have just changed. Try again.");
+            }
+
             LogObject[] rows = [LogObject.Hold(_core.Parts.NewId(), batch, state.Metadata.SchemaId)];
             IReadOnlyList<ScanFile> files = FileFilter.Apply(
                 (await _core.ReadFilesAsync(state, cancellationToken)).Scans, state.Metadata.Columns, [new("id", "=", "text", id)]);

@@ -27,7 +27,13 @@ internal sealed class ExactRow
             }
 
             bool isText = column.Rules.Type == ColumnRules.Json && row.IsText?.Invoke(key) == true;
-            Set(column, StoredValues.Convert(member.ValueIn(row.Payload.Span), column, isText));
+            ReadOnlySpan<byte> value = member.ValueIn(row.Payload.Span);
+            if (row.IsDeletion || (row.Unquotes && !table.Settings.RejectsMisfits))
+            {
+                QuotedValue.Unquote(ref value, column.Type);
+            }
+
+            Set(column, StoredValues.Convert(value, column, isText));
         }
 
         if (!string.IsNullOrEmpty(row.Id))
@@ -74,13 +80,7 @@ internal sealed class ExactRow
         StringBuilder line = new();
         foreach (Column column in _table.Shape.Columns)
         {
-            if (column.Rules is { KeyPosition: not null, Type: ColumnRules.Json })
-            {
-                // A flush compares the texts of keys, and would keep two spellings of one value.
-                throw TableException.NotSupported(
-                    "The row API and imports do not support JSON in a primary key. Use INSERT or COPY.");
-            }
-
+            RefuseJsonKey(column);
             string value = column.Rules.LastSerial is null
                 ? Find(column) ?? ComputeDefault(column, ids, now.UtcDateTime)
                 : serials!.Take(column, Find(column));
@@ -94,6 +94,23 @@ internal sealed class ExactRow
         }
 
         return line.Append("}\n").ToString();
+    }
+
+    /// <summary>Returns the primary key as the members of a line of the log.</summary>
+    public string WriteKey() => string.Join(',', KeyColumns.Of(_table.Shape.Columns).Select(column =>
+    {
+        RefuseJsonKey(column);
+        string value = Find(column) ?? throw TableException.Invalid("A deletion needs a value for each column of the primary key.");
+        return string.Create(CultureInfo.InvariantCulture, $"\"{column.Id}\":{value}");
+    }));
+
+    /// <summary>A flush compares the texts of keys, and would keep two spellings of one value.</summary>
+    private static void RefuseJsonKey(Column column)
+    {
+        if (column.Rules is { KeyPosition: not null, Type: ColumnRules.Json })
+        {
+            throw TableException.NotSupported("The row API and imports do not support JSON in a primary key. Use INSERT or COPY.");
+        }
     }
 
     private static string ComputeDefault(Column column, RowIds ids, DateTime now) => column.Rules.Default switch

@@ -4,14 +4,12 @@ using Cairn.Tables.Schemas;
 namespace Cairn.Tables.Rows;
 
 /// <summary>A key of payloads, with what a batch has found out about it.</summary>
-/// <param name="raw">As the payload has it.</param>
 /// <param name="name">The folded name of its column.</param>
 /// <param name="column">That column, if the table has it.</param>
-internal sealed class PayloadKey(byte[] raw, string name, Column? column)
+internal sealed class PayloadKey(string name, Column? column)
 {
+    private readonly bool _isText = column is null or { Type: "string" };
     private ValueKinds _fitting;
-
-    public byte[] Raw => raw;
 
     public string Name => name;
 
@@ -23,6 +21,13 @@ internal sealed class PayloadKey(byte[] raw, string name, Column? column)
 
     /// <summary>The kinds of values that the batch has recorded for it.</summary>
     public ValueKinds Kinds { get; set; }
+
+    /// <summary>The table has no column for it, and no room to add one.</summary>
+    public bool LacksRoom { get; set; }
+
+    /// <summary>Removes the quotes of a text that is a number or a boolean for the column, and returns the value's kind.</summary>
+    public ValueKinds Unquote(ref ReadOnlySpan<byte> value) =>
+        !_isText && QuotedValue.Unquote(ref value, column!.Type) is not ValueKinds.None and var kind ? kind : ValueKinds.Text;
 
     /// <summary>Says so if the value does not fit the column.</summary>
     public string? FindMisfit(ValueKinds kind, ReadOnlySpan<byte> value)

@@ -22,15 +22,19 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
         SearchValues.Create("-_0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 
     private readonly ArrayBufferWriter<byte> _lines = buffer ?? new();
-    private readonly HashSet<string> _taken = [];
-    private readonly List<PayloadKey> _keys = [];
     private readonly List<(PayloadKey Key, ValueKinds Kind)> _newKinds = [];
-    private Dictionary<string, string>? _cleaned;
+    private PayloadKeys? _keys;
     private JsonMembers? _members;
 
     public ReadOnlyMemory<byte> Lines => _lines.WrittenMemory;
 
     public Dictionary<string, ValueKinds> Kinds { get; } = [];
+
+    /// <summary>The owner must commit its additions before it stores the lines.</summary>
+    public KeyNames Names { get; init; } = new(table);
+
+    /// <inheritdoc cref="PayloadKeys.Declared"/>
+    public IEnumerable<ColumnDeclaration> Declared => _keys?.Declared ?? [];
 
     public bool HasUniqueIds => table.Settings.HasUniqueIds;
 
@@ -42,12 +46,15 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
     /// <summary>Refuses single rows that would make the table too wide. Null if the caller checks the width.</summary>
     public ColumnBudget? Budget { get; init; }
 
+    /// <summary>The number of lines, which includes the deletions.</summary>
     public int Rows { get; private set; }
 
-    /// <summary>How many of the rows' columns the table does not have yet.</summary>
-    public int NewColumns { get; private set; }
+    public int Deletions { get; private set; }
 
-    public long Cells => (long)Rows * (table.ColumnCount + NewColumns);
+    /// <summary>The columns that a flush of the rows would add to the table.</summary>
+    public List<string> NewColumns { get; } = [];
+
+    public long Cells => (long)Rows * (table.ColumnCount + NewColumns.Count);
 
     public long Oldest { get; private set; } = long.MaxValue;
 
@@ -61,7 +68,8 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
 
     /// <summary>Returns whether the rows are still meant for the table in a later state.</summary>
     public bool Fits([NotNullWhen(true)] TableOutline? later) =>
-        later?.IsCalled(table.Name) == true && (!IsExact || later.Shape.Signature == table.Shape.Signature);
+        later?.IsCalled(table.Name) == true
+        && (IsExact ? later.Shape.Signature == table.Shape.Signature : Names.MergeInto(later.Spellings, Kinds.ContainsKey) is not null);
 
     /// <summary>The name under which the rows were sent.</summary>
     public TableName TableName => table.Name;
@@ -71,42 +79,26 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
     /// <exception cref="TableException">Invalid: the row is refused.</exception>
     public (string Id, string? Misfit) Add(RowInput row, DateTimeOffset now)
     {
+        if (row.IsDeletion)
+        {
+            return (AddDeletion(row, now), null);
+        }
+
         if (IsExact)
         {
             return (AddExact(ReadExact(row), now), null);
         }
 
-        CheckSize(row.Payload.Length);
-        string id = ids.Take(row.Id, table.Settings, now);
-        if (!table.Shape.FitsId(id))
+        int additions = Names.Additions;
+        try
         {
-            throw TableException.Invalid($"Every row of this table needs an ID of type {table.Shape.IdType}, in its canonical form.");
+            return AddPayload(row, now);
         }
-
-        long time = TimeText.ToMicroseconds(row.Timestamp ?? now);
-        (int length, string? misfit) = WriteLine(row, id, time);
-        CheckSize(length);
-        if (misfit is not null && table.Settings.RejectsMisfits)
+        catch (TableException)
         {
-            throw TableException.Invalid($"{misfit}. Send a value of that type.");
+            _keys?.Undo(additions);
+            throw;
         }
-
-        if (_newKinds.Count > 0)
-        {
-            Budget?.Take(table, _newKinds.Where(each => each.Key.Column is null).Select(each => each.Key.Name));
-        }
-
-        _lines.Advance(length);
-        foreach ((PayloadKey key, ValueKinds kind) in _newKinds)
-        {
-            key.Kinds |= kind;
-            CollectionsMarshal.GetValueRefOrAddDefault(Kinds, key.Name, out bool isKnown) |= kind;
-            NewColumns += isKnown || key.Column is not null ? 0 : 1;
-        }
-
-        IsInTimeOrder &= time >= Newest;
-        (Rows, Oldest, Newest) = (Rows + 1, Math.Min(Oldest, time), Math.Max(Newest, time));
-        return (id, misfit is null ? null : $"{misfit}, so it is stored in the column {FixedColumns.Rest}.");
     }
 
     /// <summary>Checks a row for an exact table, without adding it.</summary>
@@ -116,7 +108,7 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
         try
         {
             ExactRow exact = new(table, row, ReadMembers(row));
-            if (!IsPartial)
+            if (!IsPartial && !row.IsDeletion)
             {
                 exact.DemandComplete();
             }
@@ -194,6 +186,60 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
     private static TableException NoJson(Exception failure) =>
         TableException.Invalid($"The payload is not valid JSON: {failure.Message}");
 
+    private static string EscapeId(string id) => id.AsSpan().ContainsAnyExcept(PlainIdCharacters) ? JsonEncodedText.Encode(id).Value : id;
+
+    private string TakeId(RowInput row, DateTimeOffset now) => ids.Take(row.Id, table.Settings, now) is var id && table.Shape.FitsId(id)
+        ? id
+        : throw TableException.Invalid($"Every row of this table needs an ID of type {table.Shape.IdType}, in its canonical form.");
+
+    private (string Id, string? Misfit) AddPayload(RowInput row, DateTimeOffset now)
+    {
+        CheckSize(row.Payload.Length);
+        string id = TakeId(row, now);
+        long time = TimeText.ToMicroseconds(row.Timestamp ?? now);
+        (int length, string? misfit, PayloadKey? surplus) = WriteLine(row, id, time);
+        CheckSize(length);
+        if (misfit is not null && table.Settings.RejectsMisfits)
+        {
+            throw TableException.Invalid($"{misfit}. Send a value of that type.");
+        }
+
+        if (_newKinds.Count > 0)
+        {
+            Budget?.Take(table, _newKinds.Where(each => each.Key is { Column: null, LacksRoom: false }).Select(each => each.Key.Name));
+        }
+
+        _lines.Advance(length);
+        foreach ((PayloadKey key, ValueKinds kind) in _newKinds)
+        {
+            key.Kinds |= kind;
+            CollectionsMarshal.GetValueRefOrAddDefault(Kinds, key.Name, out bool isKnown) |= kind;
+            if (!isKnown && key is { Column: null, LacksRoom: false })
+            {
+                NewColumns.Add(key.Name);
+            }
+        }
+
+        IsInTimeOrder &= time >= Newest;
+        (Rows, Oldest, Newest) = (Rows + 1, Math.Min(Oldest, time), Math.Max(Newest, time));
+        misfit ??= surplus is null ? null : $"The table has reached auto_columns, and adds no column for the value of {surplus.Name}";
+        return (id, misfit is null ? null : $"{misfit}, so it is stored in the column {FixedColumns.Rest}.");
+    }
+
+    private string AddDeletion(RowInput row, DateTimeOffset now)
+    {
+        if (!HasUniqueIds || (!IsExact && string.IsNullOrEmpty(row.Id)))
+        {
+            throw TableException.Invalid("A message can delete a row only by its primary key.");
+        }
+
+        string id = IsExact ? "" : TakeId(row, now);
+        string key = IsExact ? ReadExact(row).WriteKey() : $"\"id\":\"{EscapeId(id)}\"";
+        Encoding.UTF8.GetBytes($"{{\"{RowShape.DeletedField}\":1,{key}}}\n", _lines);
+        (Rows, Deletions) = (Rows + 1, Deletions + 1);
+        return id;
+    }
+
     private string AddExact(ExactRow row, DateTimeOffset now)
     {
         string line = row.Complete(ids, Serials, now);
@@ -206,37 +252,46 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
     }
 
     /// <summary>Writes a line behind the others. It does not count before the buffer is advanced.</summary>
-    private (int Length, string? Misfit) WriteLine(RowInput row, string id, long time)
+    /// <returns>Also the first key for which the table has no room.</returns>
+    private (int Length, string? Misfit, PayloadKey? Surplus) WriteLine(RowInput row, string id, long time)
     {
         _newKinds.Clear();
-        string? misfit = null;
+        (string? misfit, PayloadKey? surplus) = (null, null);
         ReadOnlySpan<byte> payload = row.Payload.Span;
-        string idText = id.AsSpan().ContainsAnyExcept(PlainIdCharacters) ? JsonEncodedText.Encode(id).Value : id;
+        string idText = EscapeId(id);
+        bool unquotes = row.Unquotes && !table.Settings.RejectsMisfits;
         try
         {
             JsonMembers members = ReadMembers(row);
-            Span<byte> line = _lines.GetSpan(FrameBytes + idText.Length + ReadKeys(payload, members) + (2 * payload.Length));
+            PayloadKeys keys = _keys ??= new(table, Names);
+            Span<byte> line = _lines.GetSpan(FrameBytes + idText.Length + keys.Read(row, members) + (2 * payload.Length));
             int length = Put("{\"id\":\""u8, line);
             length += Encoding.ASCII.GetBytes(idText, line[length..]);
             length += Put("\",\"timestamp\":"u8, line[length..]);
             time.TryFormat(line[length..], out int digits, provider: CultureInfo.InvariantCulture);
             length += digits;
-            (int place, int required) = (0, 0);
+            (int place, int required, int room) = (0, 0, table.Settings.MaxAutoColumns - table.ColumnCount - NewColumns.Count);
             foreach (ref readonly JsonMember member in members.Items)
             {
-                PayloadKey key = _keys[place++];
-                if (member.Kind != ValueKinds.None)
+                (PayloadKey key, ValueKinds kind) = (keys[place++], member.Kind);
+                if (kind == ValueKinds.None)
                 {
-                    int start = length + Put(key.Start, line[length..]);
-                    ReadOnlySpan<byte> value = member.ValueIn(payload);
-                    length = start + (member.IsPlain ? Put(value, line[start..]) : PutChecked(value, member.IsChecked, line[start..]));
-                    misfit ??= key.FindMisfit(member.Kind, line[start..length]);
-                    required += key.Column is { IsRequired: true } && key.FindMisfit(member.Kind, line[start..length]) is null ? 1 : 0;
-                    if ((key.Kinds & member.Kind) == 0)
-                    {
-                        _newKinds.Add((key, member.Kind));
-                    }
+                    continue;
                 }
+
+                int start = length + Put(key.Start, line[length..]);
+                ReadOnlySpan<byte> value = member.ValueIn(payload);
+                kind = unquotes && kind == ValueKinds.Text ? key.Unquote(ref value) : kind;
+                length = start + (member.IsPlain ? Put(value, line[start..]) : PutChecked(value, member.IsChecked, line[start..]));
+                misfit ??= key.FindMisfit(kind, line[start..length]);
+                required += key.Column is { IsRequired: true } && key.FindMisfit(kind, line[start..length]) is null ? 1 : 0;
+                if ((key.Kinds & kind) == 0)
+                {
+                    key.LacksRoom = key is { Column: null, Kinds: ValueKinds.None } ? room-- <= 0 : key.LacksRoom;
+                    _newKinds.Add((key, kind));
+                }
+
+                surplus ??= key.LacksRoom ? key : null;
             }
 
             if (!IsPartial && required < table.Shape.Required.Length)
@@ -245,7 +300,7 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
                 throw TableException.Invalid("The payload needs a valid value for each NOT NULL column. DESCRIBE lists these columns.");
             }
 
-            return (length + Put("}\n"u8, line[length..]), misfit);
+            return (length + Put("}\n"u8, line[length..]), misfit, surplus);
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException)
         {
@@ -272,47 +327,5 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
         }
 
         return _members;
-    }
-
-    /// <summary>Most rows have the keys of the row before, in the same order. A key's name depends only on the keys before it.</summary>
-    /// <returns>The bytes that the keys take in a line.</returns>
-    private int ReadKeys(ReadOnlySpan<byte> payload, JsonMembers members)
-    {
-        if (members.IsCut || members.Items.Length > TableLimits.Columns)
-        {
-            throw TableException.Invalid(
-                $"A row can have at most {TableLimits.Columns} keys. Group rarely used fields into one nested JSON object.");
-        }
-
-        (int place, int sizeBytes) = (0, 0);
-        foreach (ref readonly JsonMember member in members.Items)
-        {
-            if (place == _keys.Count || !member.KeyIn(payload).SequenceEqual(_keys[place].Raw))
-            {
-                SetKey(place, member.KeyIn(payload), member.DecodeKey(payload));
-            }
-
-            sizeBytes += _keys[place++].Start.Length;
-        }
-
-        return sizeBytes;
-    }
-
-    private void SetKey(int place, ReadOnlySpan<byte> raw, string key)
-    {
-        foreach (PayloadKey former in CollectionsMarshal.AsSpan(_keys)[place..])
-        {
-            _taken.Remove(former.Name);
-        }
-
-        _keys.RemoveRange(place, _keys.Count - place);
-        string clean = _cleaned?.GetValueOrDefault(key) ?? table.Shape.Lookup.Resolve(key);
-        if (clean != key)
-        {
-            (_cleaned ??= [])[key] = clean;
-        }
-
-        string name = ColumnName.Claim(clean, _taken);
-        _keys.Add(new PayloadKey(raw.ToArray(), name, table.Shape.Find(name)));
     }
 }

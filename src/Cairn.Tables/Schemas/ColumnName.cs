@@ -34,6 +34,13 @@ public static class ColumnName
     /// <summary>No two columns of a table have the same folded name. The log uses these names as its keys.</summary>
     public static string Fold(string name) => name.ToLowerInvariant();
 
+    /// <summary>Whether two names differ at most in their case and in the separators of their words. The keys +1 and -1 do not.</summary>
+    internal static bool AreAlike(string left, string right)
+    {
+        static string Loosen(string name) => Fold(name).Replace(' ', '_').Replace('-', '_').Replace('.', '_');
+        return left.Length == right.Length && Loosen(left) == Loosen(right);
+    }
+
     /// <summary>Returns a name that SQL has declared, unless the engine could not tell it from its own names.</summary>
     internal static string Check(string name)
     {

@@ -8,6 +8,9 @@ namespace Cairn.Tables.Schemas;
 /// <summary>Brings rows of the log into the shape of a table's columns. A value that does not fit goes to the column _rest.</summary>
 public sealed class RowShape
 {
+    /// <summary>A line with this member holds only a key, and deletes the row with that key. No column can have the name.</summary>
+    public const string DeletedField = "cairn.deleted";
+
     private readonly Dictionary<string, Column> _columns = [];
 
     public RowShape(IReadOnlyList<Column> columns)
@@ -96,6 +99,10 @@ public sealed class RowShape
             {
                 row.WritePropertyName(column.Name);
                 row.WriteRawValue(converted, skipInputValidation: true);
+            }
+            else if (name == DeletedField)
+            {
+                row.WriteNumber(DeletedField, 1);
             }
             else
             {

@@ -48,6 +48,9 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
     /// <summary>The same check for purges, whose fence every node must respect.</summary>
     public Func<string, CancellationToken, ValueTask<string?>> AllowPurgeAsync { get; init; } = static (_, _) => default;
 
+    /// <summary>The same check for the mappings of Kafka sources.</summary>
+    public Func<string, CancellationToken, ValueTask<string?>> AllowMappingsAsync { get; init; } = static (_, _) => default;
+
     /// <summary>Null where tables are only read.</summary>
     internal TableHome? Home { get; init; }
 
@@ -71,6 +74,10 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
 
     /// <inheritdoc cref="RequireFullCatalogAsync"/>
     internal Task RequirePurgeAsync(CancellationToken cancellationToken) => RequireAsync(AllowPurgeAsync("PURGE", cancellationToken));
+
+    /// <inheritdoc cref="RequireFullCatalogAsync"/>
+    internal Task RequireMappingsAsync(CancellationToken cancellationToken) =>
+        RequireAsync(AllowMappingsAsync("the mapping of a source", cancellationToken));
 
     /// <summary>The size of a job whose rows pass through both the heap and a worker.</summary>
     /// <param name="full">Its bytes or cells when memory is plentiful.</param>

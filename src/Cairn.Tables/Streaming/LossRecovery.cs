@@ -55,7 +55,7 @@ internal static class LossRecovery
         SourceWriter writer = new(parts, source, new SourceCounters());
         foreach ((LanePosition position, LanePosition target) in affected.Zip(targets))
         {
-            if (await writer.TryAppendAsync(position, [], target.Offset, cancellationToken) is null)
+            if (await writer.TryMoveAsync(position, target.Offset, cancellationToken) is null)
             {
                 throw new TableException(TableError.Busy, "The offsets changed during the request. Try again.");
             }

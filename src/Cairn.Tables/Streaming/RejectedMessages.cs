@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Unicode;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
+using Cairn.Tables.Messages;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Topics;
@@ -94,7 +94,7 @@ internal sealed class RejectedMessages(TableCore core, TableWrites writes)
     private static IEnumerable<RowInput> ToRows(
         SourceDefinition source, LanePosition position, TopicMessage message, string reason)
     {
-        bool isText = IsText(message.Value) && IsText(message.Key);
+        bool isText = MessageKey.IsText(message.Value) && MessageKey.IsText(message.Key);
         List<ReadOnlyMemory<byte>> values = Split(message.Value, isText);
         List<ReadOnlyMemory<byte>> keys = Split(message.Key, isText);
         int parts = Math.Max(1, Math.Max(values.Count, keys.Count));
@@ -119,9 +119,6 @@ internal sealed class RejectedMessages(TableCore core, TableWrites writes)
             }));
         }
     }
-
-    /// <summary>Clients of PostgreSQL would cut a text at its first NUL.</summary>
-    private static bool IsText(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) && !bytes.Contains((byte)0);
 
     private static string Show(ReadOnlySpan<byte> part, bool isText) =>
         isText ? Encoding.UTF8.GetString(part) : Convert.ToBase64String(part);

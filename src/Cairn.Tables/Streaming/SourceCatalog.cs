@@ -11,7 +11,10 @@ internal sealed class SourceCatalog(TableServiceParts parts)
     public const string Undecryptable = "The connection settings of this source cannot be decrypted. If the nodes' "
         + "secret was replaced, add the source again with the same name. It keeps its offsets.";
 
-    private const int CurrentFormat = 1;
+    private const int PlainFormat = 1;
+
+    // Earlier releases must refuse it, because they would ignore the mappings.
+    private const int MappedFormat = 2;
     private const int MaxAttempts = 10;
 
     public SourceEnvironment Environment =>
@@ -54,7 +57,8 @@ internal sealed class SourceCatalog(TableServiceParts parts)
             }
 
             sources.Sort((left, right) => string.CompareOrdinal(left.Name, right.Name));
-            byte[] content = JsonText.Encode(new Document(CurrentFormat, sources));
+            int format = sources.Exists(source => source.Mapping is not null) ? MappedFormat : PlainFormat;
+            byte[] content = JsonText.Encode(new Document(format, sources));
             PutCondition condition = PutCondition.Unchanged(stored?.ETag);
             if (await parts.PutPatientlyAsync(StoreKeys.Sources, content, condition, cancellationToken) is not null)
             {
@@ -96,7 +100,7 @@ internal sealed class SourceCatalog(TableServiceParts parts)
         }
 
         Document document = JsonText.Decode<Document>(stored.Content, $"The object {StoreKeys.Sources}");
-        if (document.Format != CurrentFormat)
+        if (document.Format is not (PlainFormat or MappedFormat))
         {
             throw new TableException(
                 TableError.Damaged, $"A newer version of Cairn wrote {StoreKeys.Sources}. Upgrade this node.");

@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using Cairn.Tables.Messages;
+
 namespace Cairn.Tables.Streaming;
 
 /// <summary>A source as it is stored. Its offsets are in its table.</summary>
@@ -18,6 +21,14 @@ internal sealed record SourceDefinition(string Name, string TableId, string Tabl
 
     /// <summary>Why the source waits for an operator, or null.</summary>
     public string? Stop { get; init; }
+
+    /// <summary>Null if its messages are plain JSON.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SourceMapping? Mapping { get; init; }
+
+    /// <summary>False for a source of an earlier release, which stores "20" in the column _rest and not as a number.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ConvertsValues { get; init; }
 
     /// <summary>The settings are bound to this text, so that a writer of the bucket cannot redirect them.</summary>
     public string GetOwner() => $"{Name} {TableId} {Topic}";

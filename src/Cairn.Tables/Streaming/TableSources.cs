@@ -17,12 +17,12 @@ public sealed class TableSources
         _supervisor = supervisor;
     }
 
-    /// <summary>Creates a source or replaces its connection settings, and returns a message for the user.</summary>
-    public async Task<string> PutAsync(SourceRequest request, CancellationToken cancellationToken)
+    /// <summary>Creates a source, or replaces its connection settings and its mapping.</summary>
+    public async Task<SourceReceipt> PutAsync(SourceRequest request, CancellationToken cancellationToken)
     {
-        string message = await new SourceSetup(_parts).PutAsync(request, cancellationToken);
+        SourceReceipt receipt = await new SourceSetup(_parts).PutAsync(request, cancellationToken);
         await _supervisor.RefreshAsync(cancellationToken);
-        return message;
+        return receipt;
     }
 
     /// <summary>Pauses a source. Messages that a node is already writing may still arrive.</summary>
@@ -108,7 +108,7 @@ public sealed class TableSources
     {
         SourceDefinition source = local.Definition;
         string rejected = RejectedMessages.NameFor(TableName.Parse(source.Table));
-        SourceStatus status = new(source.Name, source.Table, rejected, source.Topic, source.Brokers);
+        SourceStatus status = new(source.Name, source.Table, rejected, source.Topic, source.Brokers) { Mapping = source.Mapping };
         TableOutline? table;
         List<LanePosition> positions;
         try
@@ -125,6 +125,8 @@ public sealed class TableSources
         {
             Rows = positions.Sum(position => position.Offset.Rows),
             Rejected = positions.Sum(position => position.Offset.Rejected),
+            Misfits = positions.Sum(position => position.Offset.Misfits),
+            MisfitExample = positions.MaxBy(position => position.Offset.Misfits)?.Offset.LastMisfit,
         };
         if (table is null)
         {
@@ -152,6 +154,7 @@ public sealed class TableSources
             RejectedTable = RejectedMessages.NameFor(table.Name),
             State = source.ComputeState(hasTable: true, error),
             Error = error,
+            Warning = table.IsExact ? null : table.Settings.WarnOfColumns(table.ColumnCount),
             Lag = TopicCheck.SumLags(partitions.Select(partition => partition.Lag)),
             Partitions = partitions,
         };

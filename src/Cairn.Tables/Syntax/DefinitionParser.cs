@@ -181,6 +181,8 @@ internal static class DefinitionParser
                 settings => settings with { RetentionColumn = column.Replace("''", "'", StringComparison.Ordinal) },
             "unique_id" when bool.TryParse(value, out bool isUnique) => settings => settings with { HasUniqueIds = isUnique },
             "reject_misfits" when bool.TryParse(value, out bool rejects) => settings => settings with { RejectsMisfits = rejects },
+            "auto_columns" when int.TryParse(value, CultureInfo.InvariantCulture, out int count) =>
+                settings => settings with { AutoColumns = count },
             "sort_by" when value is ['\'', .. var list, '\''] => settings => settings with
             {
                 SortBy = list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
@@ -188,7 +190,7 @@ internal static class DefinitionParser
             _ => throw TableException.NotSupported(
                 $"The option {name} is unknown or has an invalid value. The options have these forms: "
                 + "retention_days = 30, retention_column = 'created', sort_by = 'city, name', unique_id = true, "
-                + "reject_misfits = true."),
+                + "reject_misfits = true, auto_columns = 100."),
         };
     }
 }

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Globalization;
 using System.Text.Json;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Log;
@@ -18,6 +17,7 @@ public sealed class LoadPreview
     private readonly RowIds _ids;
     private readonly ArrayBufferWriter<byte> _buffer = new();
     private readonly List<Dictionary<string, string>> _shown = [];
+    private Spellings _spellings = Spellings.None;
 
     internal LoadPreview(IReadOnlyList<ColumnDeclaration> declared, RowIds ids)
     {
@@ -34,26 +34,13 @@ public sealed class LoadPreview
     internal RowBatch BeginPiece()
     {
         _buffer.ResetWrittenCount();
-        TableOutline table = new()
-        {
-            Id = "",
-            ETag = "",
-            Name = TableName.Parse("preview"),
-            Dropped = null,
-            IsManaged = true,
-            Settings = new TableSettings(),
-            Folded = new Dictionary<string, long>(),
-            Offsets = new Dictionary<string, PartitionOffset>(),
-            SchemaId = 0,
-            Shape = new RowShape(Columns),
-            ColumnCount = Columns.Count,
-        };
-        return new RowBatch(table, _ids, _buffer);
+        return new RowBatch(TableOutline.OfNewTable(new(), Columns) with { Spellings = _spellings }, _ids, _buffer);
     }
 
     internal void Add(RowBatch piece)
     {
-        Columns = SchemaPlan.Extend(Columns, Columns[^1].Id, [LogObject.Hold("", piece, 0)]);
+        Columns = SchemaPlan.Extend(Columns, Columns[^1].Id, [LogObject.Hold("", piece, 0)], () => new());
+        _spellings = piece.Names.MergeInto(_spellings, piece.Kinds.ContainsKey)!;
         foreach (ReadOnlyMemory<byte> line in GzipLines.Split(piece.Lines).Take(ShownRows - _shown.Count))
         {
             _shown.Add(JsonElement.Parse(line.Span).EnumerateObject().ToDictionary(cell => cell.Name, Show));
@@ -64,11 +51,15 @@ public sealed class LoadPreview
     {
         if (cell.Name == FixedColumns.Timestamp.Name)
         {
-            DateTimeOffset time = TimeText.FromMicroseconds(cell.Value.GetInt64())!.Value;
-            return time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFK", CultureInfo.InvariantCulture);
+            return TimeText.Format(TimeText.FromMicroseconds(cell.Value.GetInt64())!.Value);
         }
 
-        string text = cell.Value.ValueKind == JsonValueKind.String ? cell.Value.GetString()! : cell.Value.GetRawText();
+        return Show(cell.Value);
+    }
+
+    internal static string Show(JsonElement value)
+    {
+        string text = value.ValueKind == JsonValueKind.String ? value.GetString()! : value.GetRawText();
         string start = string.Concat(text.EnumerateRunes().Take(ShownLength));
         return start.Length < text.Length ? $"{start}..." : text;
     }

@@ -29,6 +29,23 @@ public sealed class TableLoads
 
     internal TableLoads(TableCore core, Flusher flusher, RowIds ids) => (_core, _flusher, _ids) = (core, flusher, ids);
 
+    /// <summary>Returns the rules by which the headers of a file become the columns of a table, which need not exist.</summary>
+    public async Task<KeyNames> ReadNamesAsync(string table, CancellationToken cancellationToken) =>
+        await _core.Names.FindOutlineAsync(TableName.Parse(table), cancellationToken) is { } found ? new(found) : new();
+
+    /// <summary>Makes a table keep the columns that those rules have chosen. The table is made if it does not exist.</summary>
+    public async Task RecordNamesAsync(
+        string table, KeyNames names, IReadOnlyList<ColumnDeclaration> columns, CancellationToken cancellationToken)
+    {
+        if (names.Additions > 0)
+        {
+            TableName name = TableName.Parse(table);
+            (TableState state, _) = await _core.EnsureTableAsync(name, new TableSettings(), columns, cancellationToken);
+            Func<string, bool> isUsed = columns.Select(column => column.Name).ToHashSet().Contains;
+            _ = await _core.TryRecordSpellingsAsync(state.RequireManaged().Id, names, isUsed, cancellationToken) ?? throw Changed(name);
+        }
+    }
+
     /// <summary>Loads all rows or none. The table and its new columns are made first, and stay if the load fails later.</summary>
     /// <param name="table">The table.</param>
     /// <param name="columns">Types for columns that the table does not have yet. The others are chosen by their values.</param>
@@ -74,7 +91,11 @@ public sealed class TableLoads
         async Task PassOnAsync(RowBatch piece)
         {
             LogObject[] full = [LogObject.Hold(_core.Parts.NewId(), piece, planned.Metadata.SchemaId)];
-            TableState extended = await _core.EnsureColumnsAsync(state, full, cancellationToken);
+            TableState named = piece.Names.Additions == 0
+                ? state
+                : await _core.TryRecordSpellingsAsync(state.Id, piece.Names, piece.Kinds.ContainsKey, cancellationToken)
+                    ?? throw Changed(table);
+            TableState extended = await _core.EnsureColumnsAsync(named, full, cancellationToken);
             if (extended.HasUndone(state))
             {
                 throw Changed(table);
@@ -152,6 +173,7 @@ public sealed class TableLoads
         (long pieceBytes, long pieceCells) = (_core.Parts.ScaleJob(PieceBytes), _core.Parts.ScaleJob(TableLimits.JobCells));
         List<RowProblem> misfits = [];
         (long count, long misfitCount, DateTimeOffset now) = (0, 0, _core.Time.GetUtcNow());
+        List<string> notes = [];
         RowBatch piece = begin();
         await foreach (RowInput row in rows.WithCancellation(cancellationToken))
         {
@@ -163,6 +185,7 @@ public sealed class TableLoads
             count++;
             if (piece.Lines.Length >= pieceBytes || piece.Cells >= pieceCells)
             {
+                notes.AddRange(piece.Names.Notes);
                 await passOn(piece);
                 piece = begin();
             }
@@ -173,7 +196,7 @@ public sealed class TableLoads
             await passOn(piece);
         }
 
-        return new LoadReceipt(count, misfitCount, misfits);
+        return new LoadReceipt(count, misfitCount, misfits) { Notes = [.. notes.Concat(piece.Names.Notes).Take(MisfitsNamed)] };
     }
 
     /// <summary>The files need the columns of the extended state, which a restore can undo without undoing the planned one.</summary>
@@ -203,12 +226,7 @@ public sealed class TableLoads
             return state;
         }
 
-        MetadataEdit? Declare(TableState newest) =>
-            SchemaPlan.Declare((state = newest).Metadata.Columns, newest.Metadata.LastColumnId, declared) is var columns
-            && columns.Count > newest.Metadata.Columns.Count
-                ? _core.Roots.Edit(newest).SetColumns(columns)
-                : null;
-        state = await _core.Roots.EditAsync(state.Id, Declare, cancellationToken) ?? state;
+        state = await _core.DeclareColumnsAsync(state, declared, cancellationToken);
         if (!state.IsCalled(name))
         {
             throw Changed(name);

@@ -16,8 +16,8 @@ public sealed class TableWrites
     private const int OpenLanes = 10_000;
     private const int LaneBytes = 1024;
 
-    // The first attempt may use an outdated table, and a migration changes a table several times in a row.
-    private const int MaxAttempts = 5;
+    // The first attempt may use an outdated table, a migration changes a table several times in a row, and so do new keys.
+    private const int MaxAttempts = 8;
 
     // A worker needs this much to flush a column. Rows of a wider table would stay in the log, and queries of it would fail.
     private const int WriterBytesPerColumn = 512 << 10;
@@ -72,11 +72,12 @@ public sealed class TableWrites
                     TableError.Busy, "Too many rows are waiting to be written. Try again in a moment.");
             }
 
+            List<string> notes = [];
             for (int attempt = 0; attempt < MaxAttempts; attempt++)
             {
-                if (await TryWriteAsync(name, rows, producer, cancellationToken) is { } receipt)
+                if (await TryWriteAsync(name, rows, producer, notes, cancellationToken) is { } receipt)
                 {
-                    return receipt;
+                    return notes.Count == 0 ? receipt : receipt with { Notes = [.. notes.Distinct()] };
                 }
             }
 
@@ -93,7 +94,7 @@ public sealed class TableWrites
     /// <returns>The result of the put, or null if the table has changed.</returns>
     internal async Task<T?> TryWriteWithAsync<T>(
         TableOutline table, IReadOnlyList<RowInput> rows, ColumnBudget budget,
-        Func<RowBatch, IReadOnlyList<RowProblem>, Task<T?>> putAsync, CancellationToken cancellationToken)
+        Func<RowBatch, WriteReceipt, Task<T?>> putAsync, CancellationToken cancellationToken)
         where T : class
     {
         using SerialRequest? numbering = table.Shape.HasSerials ? NewNumbering(table, rows) : null;
@@ -103,12 +104,39 @@ public sealed class TableWrites
         }
 
         _watch.Admit(table, batch);
-        return await putAsync(batch, receipt.Refused);
+        return await putAsync(batch, receipt);
+    }
+
+    /// <summary>Checks and converts rows. It stores nothing.</summary>
+    internal (RowBatch Batch, WriteReceipt Receipt) Fill(
+        TableOutline table, IReadOnlyList<RowInput> rows, SerialNumbers? serials, ColumnBudget? budget = null)
+    {
+        RowBatch batch = new(table, _ids) { Serials = serials, Budget = budget };
+        DateTimeOffset now = _core.Time.GetUtcNow();
+        string?[] ids = new string?[rows.Count];
+        List<RowProblem> refused = [], misfits = [];
+        for (int index = 0; index < rows.Count; index++)
+        {
+            try
+            {
+                (ids[index], string? misfit) = batch.Add(rows[index], now);
+                if (misfit is not null)
+                {
+                    misfits.Add(new RowProblem(index, misfit));
+                }
+            }
+            catch (TableException failure)
+            {
+                refused.Add(new RowProblem(index, failure.Message));
+            }
+        }
+
+        return (batch, new WriteReceipt(ids, refused, misfits));
     }
 
     /// <returns>Null if no row was written, because the table has changed.</returns>
     private async Task<WriteReceipt?> TryWriteAsync(
-        TableName name, IReadOnlyList<RowInput> rows, ProducerBatch? producer, CancellationToken cancellationToken)
+        TableName name, IReadOnlyList<RowInput> rows, ProducerBatch? producer, List<string> notes, CancellationToken cancellationToken)
     {
         TableOutline table = (await OpenAsync(name).WaitAsync(cancellationToken)).RequireManaged();
         table = _core.Roots.FindCached(table.Id) ?? table;
@@ -135,10 +163,10 @@ public sealed class TableWrites
                 : throw TableException.Invalid($"No row was written. Row {receipt.Refused[0].Index}: {receipt.Refused[0].Message}");
         }
 
-        if (Math.Min(TableLimits.Columns, table.ColumnCount + batch.NewColumns) > MaxColumns)
+        if (!await TryAdmitColumnsAsync(table, batch, notes, cancellationToken))
         {
-            throw TableException.Invalid($"No row was written. This node only has enough memory to flush up to {MaxColumns} columns. "
-                + "Use fewer columns, or give the node more memory.");
+            _tables.Remove(name.Key);
+            return null;
         }
 
         _watch.Admit(table, batch);
@@ -164,6 +192,33 @@ public sealed class TableWrites
         }
 
         return null;
+    }
+
+    /// <returns>False if keys were given columns. The batch must then be filled again, so that its first rows use them too.</returns>
+    private async ValueTask<bool> TryAdmitColumnsAsync(
+        TableOutline table, RowBatch batch, List<string> notes, CancellationToken cancellationToken)
+    {
+        int width = table.ColumnCount + batch.NewColumns.Count;
+        if (Math.Min(TableLimits.Columns, width) > MaxColumns)
+        {
+            throw TableException.Invalid($"No row was written. This node only has enough memory to flush up to {MaxColumns} columns. "
+                + "Use fewer columns, or give the node more memory.");
+        }
+
+        if (batch.Names.Additions > 0)
+        {
+            bool isRecorded =
+                await _core.TryRecordSpellingsAsync(table.Id, batch.Names, batch.Kinds.ContainsKey, cancellationToken) is not null;
+            notes.AddRange(isRecorded ? batch.Names.Notes : []);
+            return false;
+        }
+
+        if (batch.NewColumns.Count > 0 && table.Settings.WarnOfColumns(width) is { } warning)
+        {
+            notes.Add(warning);
+        }
+
+        return true;
     }
 
     /// <returns>Null if the table has changed.</returns>
@@ -193,32 +248,6 @@ public sealed class TableWrites
 
     private SerialRequest NewNumbering(TableOutline table, IReadOnlyList<RowInput> rows) =>
         new(numbers => Fill(table, rows, numbers));
-
-    private (RowBatch, WriteReceipt) Fill(
-        TableOutline table, IReadOnlyList<RowInput> rows, SerialNumbers? serials, ColumnBudget? budget = null)
-    {
-        RowBatch batch = new(table, _ids) { Serials = serials, Budget = budget };
-        DateTimeOffset now = _core.Time.GetUtcNow();
-        string?[] ids = new string?[rows.Count];
-        List<RowProblem> refused = [], misfits = [];
-        for (int index = 0; index < rows.Count; index++)
-        {
-            try
-            {
-                (ids[index], string? misfit) = batch.Add(rows[index], now);
-                if (misfit is not null)
-                {
-                    misfits.Add(new RowProblem(index, misfit));
-                }
-            }
-            catch (TableException failure)
-            {
-                refused.Add(new RowProblem(index, failure.Message));
-            }
-        }
-
-        return (batch, new WriteReceipt(ids, refused, misfits));
-    }
 
     /// <summary>Writers that come together share one look at the table, and make it once.</summary>
     private Task<TableOutline> OpenAsync(TableName name)

@@ -7,4 +7,8 @@ namespace Cairn.Tables.Writing;
 /// <param name="Misfits">Rows that were written with a value in the column _rest.</param>
 /// <param name="IsRepeat">The producer's batch had been written before, so this request added nothing.</param>
 public sealed record WriteReceipt(
-    IReadOnlyList<string?> Ids, IReadOnlyList<RowProblem> Refused, IReadOnlyList<RowProblem> Misfits, bool IsRepeat = false);
+    IReadOnlyList<string?> Ids, IReadOnlyList<RowProblem> Refused, IReadOnlyList<RowProblem> Misfits, bool IsRepeat = false)
+{
+    /// <summary>What the rows have done to the table's columns that the writer may not expect.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+}

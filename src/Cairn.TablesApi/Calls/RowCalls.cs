@@ -37,7 +37,7 @@ internal sealed class RowCalls(TableService service, TableMetrics metrics, strin
         return receipt.Refused is [var refused, ..]
             ? throw TableException.Invalid(refused.Message)
             : new(true, receipt.IsRepeat ? Repeat : "The row was written.", nodeId, receipt.Ids is [{ } id] ? id : "",
-                receipt.Misfits.Count == 0 ? null : [.. receipt.Misfits.Select(misfit => misfit.Message)]);
+                ListWarnings(receipt, misfit => misfit.Message));
     }
 
     /// <summary>Writes the records that can be read, and names each of the others by its index.</summary>
@@ -88,7 +88,7 @@ internal sealed class RowCalls(TableService service, TableMetrics metrics, strin
         string message = receipt.IsRepeat ? Repeat : $"{written} of {records.Count} records were written.";
         return new(problems.Count == 0, message, nodeId, written, [.. problems.OrderBy(problem => problem.Index).Select(Describe)], ids)
         {
-            Warnings = receipt.Misfits.Count == 0 ? null : [.. receipt.Misfits.Select(Place).Select(Describe)],
+            Warnings = ListWarnings(receipt, misfit => Describe(Place(misfit))),
         };
 
         RowProblem Place(RowProblem problem) => problem with { Index = places[(int)problem.Index] };
@@ -126,6 +126,9 @@ internal sealed class RowCalls(TableService service, TableMetrics metrics, strin
         long count = await service.Changes.DeleteAsync(Given.Table(table), ids, cancellationToken);
         return new(true, $"Rows deleted: {count}.", count, []);
     }
+
+    private static string[]? ListWarnings(WriteReceipt receipt, Func<RowProblem, string> describe) =>
+        receipt.Misfits.Count + receipt.Notes.Count == 0 ? null : [.. receipt.Misfits.Select(describe), .. receipt.Notes];
 
     private async Task<WriteReceipt> CountAsync(
         WriteTarget target, List<RowInput> rows, ProducerBatch? producer, CancellationToken cancellationToken)

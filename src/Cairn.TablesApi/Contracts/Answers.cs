@@ -88,7 +88,11 @@ internal static class Answers
         public IReadOnlyList<SourceStatus>? Sources { get; init; }
     }
 
-    public sealed record SourceList(IReadOnlyList<SourceStatus> Sources);
+    /// <summary>A client that finds no formats knows that the release would ignore a mapping and a dry run.</summary>
+    public sealed record SourceList(IReadOnlyList<SourceStatus> Sources, IReadOnlyList<string> Formats);
+
+    public sealed record SourcePut(
+        string Message, string? NodeId = null, bool Success = true, IReadOnlyList<string>? Warnings = null, SourcePreview? Preview = null);
 
     public sealed record Figures(
         DateTimeOffset Timestamp, Dictionary<string, double> PerformanceMetrics, Dictionary<string, long> ResourceUsage,

@@ -95,6 +95,12 @@ internal static class Requests
         public string? Topic { get; set; }
         public string? Brokers { get; set; }
         public string? Start { get; set; }
+        public string? Format { get; set; }
+        public List<string>? Key { get; set; }
+        public string? Time { get; set; }
+        public string? Delete { get; set; }
+        public bool? Metadata { get; set; }
+        public bool DryRun { get; set; }
         public bool? Sasl { get; set; }
         public string? SaslUsername { get; set; }
         public string? SaslPassword { get; set; }

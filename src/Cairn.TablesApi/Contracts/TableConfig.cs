@@ -18,6 +18,7 @@ internal sealed record TableConfig
     public IdRules? IdValidation { get; set; }
     public bool? UniqueId { get; set; }
     public bool? RejectMisfits { get; set; }
+    public int? AutoColumns { get; set; }
     public IReadOnlyList<string>? SortBy { get; set; }
 
     public static TableConfig Of(TableSettings settings) => new()
@@ -35,6 +36,7 @@ internal sealed record TableConfig
             new() { MaxLength = settings.IdMaxLength, Pattern = settings.IdPattern, AllowedChars = settings.IdAllowedCharacters },
         UniqueId = settings.HasUniqueIds,
         RejectMisfits = settings.RejectsMisfits,
+        AutoColumns = settings.AutoColumns,
         SortBy = settings.SortBy,
     };
 
@@ -56,6 +58,7 @@ internal sealed record TableConfig
         IdAllowedCharacters = IdValidation?.AllowedChars ?? settings.IdAllowedCharacters,
         HasUniqueIds = UniqueId ?? settings.HasUniqueIds,
         RejectsMisfits = RejectMisfits ?? settings.RejectsMisfits,
+        AutoColumns = AutoColumns ?? settings.AutoColumns,
         SortBy = SortBy is null ? settings.SortBy : Given.List(SortBy, "sort_by"),
     };
 

@@ -88,6 +88,7 @@ public sealed class TableHost : IAsyncDisposable
             AllowFullExactTablesAsync =
                 (subject, token) => RequireAsync(parts.Store, StoreFeature.FullExactTables, subject, token),
             AllowPurgeAsync = (subject, token) => RequireAsync(parts.Store, StoreFeature.TablePurges, subject, token),
+            AllowMappingsAsync = (subject, token) => RequireAsync(parts.Store, StoreFeature.SourceMappings, subject, token),
             Sources = parts.Sources is null ? null : parts.Sources with
             {
                 AllowAsync = token => RequireAsync(parts.Store, StoreFeature.KafkaSources, "Kafka sources", token),

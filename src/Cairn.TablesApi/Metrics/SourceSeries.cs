@@ -18,7 +18,8 @@ internal static class SourceSeries
             source => source.State == SourceState.Failing ? 1 : 0),
         (Gauge("stopped", "Kafka sources that have stopped and need an operator."),
             source => source.State == SourceState.Stopped ? 1 : 0),
-        (Counter("rows", "Kafka messages that this node has written as rows."), source => source.Rows),
+        (Counter("rows", "Rows that this node has written or deleted for Kafka messages."), source => source.Rows),
+        (Counter("misfits", "Rows from Kafka that this node has written with a value in the column _rest."), source => source.Misfits),
         (Counter("rejected", "Kafka messages that this node has rejected."), source => source.Rejected),
         (Counter("errors", "Failed attempts of this node to read or store Kafka messages."), source => source.Errors),
     ];

@@ -69,7 +69,7 @@ internal static class RouteTable
         Plain("GET", "sources", Operation.ListSources, "Lists Kafka sources.", SourceRoutes.ListAsync),
         Plain("GET", "sources/{name}", Operation.GetSource, "Returns the state and the lag of a Kafka source.",
             call => call.Tables.Service.Sources.DescribeAsync(call.Values[0], call.Cancellation)),
-        Plain("PUT", "sources/{name}", Operation.PutSource, "Adds a Kafka source, or replaces its connection settings.",
+        Plain("PUT", "sources/{name}", Operation.PutSource, "Adds a Kafka source, or replaces its connection settings and mapping.",
             SourceRoutes.PutAsync) with { Takes = typeof(Requests.PutSource) },
         Plain("POST", "sources/{name}/pause", Operation.PauseSource, "Pauses a Kafka source.", SourceRoutes.PauseAsync),
         Json<Requests.ResumeSource, Answers.Done>("POST", "sources/{name}/resume", Operation.ResumeSource,

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Cairn.Tables.Messages;
 using Cairn.Tables.Streaming;
 using Cairn.Tables.Topics;
 using Cairn.TablesApi.Contracts;
@@ -9,19 +10,23 @@ namespace Cairn.TablesApi.Rest;
 internal static class SourceRoutes
 {
     public static async Task<Answers.SourceList> ListAsync(RestCall call) =>
-        new(await call.Tables.Service.Sources.ListAsync(call.Cancellation));
+        new(await call.Tables.Service.Sources.ListAsync(call.Cancellation), SourceMapping.Formats);
 
-    public static async Task<Answers.Done> PutAsync(RestCall call)
+    public static async Task<Answers.SourcePut> PutAsync(RestCall call)
     {
         Requests.PutSource request = await call.ReadAsync<Requests.PutSource>(hasSecrets: true);
         TopicAddress address = new(Given.Text(request.Topic, "topic"), GetSettings(request));
-        SourceRequest source = new(call.Values[0], Given.Text(request.Table, "table"), address, request.Start);
-        string message = await call.Tables.Service.Sources.PutAsync(source, call.Cancellation);
+        SourceRequest source = new(call.Values[0], Given.Text(request.Table, "table"), address, request.Start)
+        {
+            Mapping = GetMapping(request),
+            IsDryRun = request.DryRun,
+        };
+        SourceReceipt receipt = await call.Tables.Service.Sources.PutAsync(source, call.Cancellation);
 
         // Only accepted values are audited, because an address may have been refused for a password in it.
-        var audited = new { source.Table, address.Topic, Endpoint = address.Brokers, source.Start };
+        var audited = new { source.Table, address.Topic, Endpoint = address.Brokers, source.Start, source.Mapping, request.DryRun };
         call.Record?.Invoke(JsonSerializer.SerializeToUtf8Bytes(audited, RestJson.Options));
-        return new(message);
+        return new(receipt.Message, Warnings: receipt.Warnings.Count == 0 ? null : receipt.Warnings, Preview: receipt.Preview);
     }
 
     public static async Task<Answers.Done> PauseAsync(RestCall call)
@@ -38,6 +43,16 @@ internal static class SourceRoutes
         await call.Tables.Service.Sources.RemoveAsync(call.Values[0], call.Cancellation);
         return new($"Removed the source {call.Values[0]}. Its table keeps its rows and offsets.");
     }
+
+    private static SourceMapping? GetMapping(Requests.PutSource request) =>
+        request is { Format: null, Key: null, Time: null, Delete: null, Metadata: null } ? null : new()
+        {
+            Format = request.Format ?? SourceMapping.Json,
+            Key = request.Key ?? [],
+            Time = request.Time,
+            Delete = request.Delete,
+            Metadata = request.Metadata == true,
+        };
 
     private static Dictionary<string, string> GetSettings(Requests.PutSource request)
     {

@@ -1,8 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using Cairn.Primitives.Memory;
-using Cairn.Tables;
-using Cairn.Tables.Catalog;
 using Cairn.Tables.Streaming;
 using Cairn.Tables.Topics;
 using Cairn.TestSupport.Simulation.Tables;
@@ -13,12 +11,12 @@ namespace Cairn.FunctionalTests.Sql;
 /// <summary>Which rows Kafka messages become, and what is kept of the others, on a node with little memory.</summary>
 public sealed class SourceRowTests : IAsyncDisposable
 {
-    private static readonly DateTimeOffset Sent = new(2024, 1, 1, 0, 0, 0, default);
-
     private readonly SqlTables _tables = new(new MemoryBucket(TimeProvider.System), options => options with
     {
         Budget = new(new(2 * MemoryBudget.MinBytesWithTables, MemorySource.Setting), true, TimeProvider.System),
     });
+
+    private SourceTables Source => new(_tables);
 
     [Fact]
     public async Task Messages_become_the_rows_that_the_row_api_would_write()
@@ -43,8 +41,7 @@ public sealed class SourceRowTests : IAsyncDisposable
     public async Task An_exact_table_applies_its_types_defaults_and_serial_numbers()
     {
         const string Create = "CREATE TABLE t (n serial PRIMARY KEY, id text, price numeric(5,2) NOT NULL DEFAULT 1)";
-        SqlDialect postgres = new() { IsPostgres = true, HasPostgresSemantics = true };
-        await _tables.Service.Queries.QueryAsync(new(Create, TableAccess.Full) { Dialect = postgres }, default);
+        await Source.CreateExactAsync(Create);
         await ConsumeAsync("{'price':'cheap'}");
         await _tables.AssertBeforeAndAfterFlushAsync("t", "SELECT * FROM t", "");
         await ConsumeAsync("{'id':'a','price':2.5}", "{'color':'red'}", "{'payload':{'id':'b'}}");
@@ -64,7 +61,7 @@ public sealed class SourceRowTests : IAsyncDisposable
         await _tables.RunAsync("ALTER TABLE t RENAME COLUMN n TO m", "ALTER TABLE t RENAME TO u");
         _tables.Topic.Produce(0, """{"m":3,"added":true}""");
 
-        Assert.Equal("u", (await WaitAsync()).Table);
+        Assert.Equal("u", (await Source.WaitAsync()).Table);
         Assert.Equal("2, 3,True", await _tables.ReadAsync("SELECT m, added FROM u ORDER BY m"));
     }
 
@@ -128,7 +125,7 @@ public sealed class SourceRowTests : IAsyncDisposable
             string text = seeds[index % 2];
             int place = random.Next(text.Length - 2);
             text = text.Remove(place, random.Next(3)).Insert(place, pieces[random.Next(pieces.Length)]);
-            _tables.Topic.Produce(0, text, Sent);
+            _tables.Topic.Produce(0, text, SourceTables.Sent);
         }
 
         SourceStatus status = await ConsumeAsync();
@@ -139,33 +136,7 @@ public sealed class SourceRowTests : IAsyncDisposable
             await _tables.ReadAsync("SELECT count(*) AS a, (SELECT count(*) FROM t_rejected) AS b FROM t"));
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await _tables.Service.DisposeAsync();
-        await _tables.DisposeAsync();
-    }
+    public ValueTask DisposeAsync() => Source.DisposeAsync();
 
-    /// <summary>Takes messages with ' for ".</summary>
-    private async Task<SourceStatus> ConsumeAsync(params string[] messages)
-    {
-        Array.ForEach(messages, message => _tables.Topic.Produce(0, message.Replace('\'', '"'), Sent));
-        await _tables.Service.Sources.PutAsync(new("s", "t", MemoryTopic.Address), default);
-        return await WaitAsync();
-    }
-
-    private async Task<SourceStatus> WaitAsync()
-    {
-        using CancellationTokenSource timeout = new(TimeSpan.FromMinutes(2));
-        while (true)
-        {
-            SourceStatus status = await _tables.Service.Sources.DescribeAsync("s", timeout.Token);
-            Assert.Null(status.Error);
-            if (status.Lag == 0)
-            {
-                return status;
-            }
-
-            await Task.Delay(20, timeout.Token);
-        }
-    }
+    private Task<SourceStatus> ConsumeAsync(params string[] messages) => Source.ConsumeAsync(null, messages);
 }

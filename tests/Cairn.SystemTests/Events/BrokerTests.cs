@@ -115,21 +115,7 @@ public sealed class BrokerTests : IDisposable
     [Fact]
     public async Task PostgreSQL_gets_both_formats_and_keys_stay_text()
     {
-        string programs = InstalledPrograms.CurrentFolder;
-        ForeignProgram.Require(programs);
-
-        // It refuses to run as root.
-        string[] user = Environment.IsPrivilegedProcess ? ["--reuid=65534", "--regid=65534", "--clear-groups"] : [];
-        File.SetUnixFileMode(_folder.Location, (UnixFileMode)0b111_111_111);
-        await File.WriteAllTextAsync(_folder.Combine("password"), Password, Token);
-        File.SetUnixFileMode(_folder.Combine("password"), (UnixFileMode)0b110_100_100);
-        await Program("/usr/bin/setpriv").CallAsync(
-            [.. user, $"{programs}/initdb", "-D", "rows", "-U", "me", "--pwfile=password", "-A", "scram-sha-256", "--no-sync"]);
-        await using BrokerProcess postgres = new(
-            Program("/usr/bin/setpriv"),
-            "ready to accept connections",
-            [.. user, $"{programs}/postgres", "-D", "rows", "-h", "127.0.0.1", "-p", $"{_port}", "-k", "", "-F"]);
-        await postgres.StartAsync();
+        await using BrokerProcess postgres = await PostgresServer.StartAsync(_folder, _port, Password);
         string pairs = $"host=127.0.0.1 port={_port} dbname=postgres user=me password='{Password}'";
         string url = $"postgres://me:{Password}@127.0.0.1:{_port}/postgres?sslmode=disable";
         await using NotifyingNode node = await StartAsync(
@@ -152,7 +138,7 @@ public sealed class BrokerTests : IDisposable
         await Eventually.HoldsAsync(async () =>
             (await AskAsync("SELECT event_data #>> '{Records,0,eventName}' FROM log")).Contains("s3:ObjectRemoved:Delete"));
 
-        async Task<string[]> AskAsync(string sql) => (await Program($"{programs}/psql").RunAsync(["-XAtc", sql, url])).Lines;
+        async Task<string[]> AskAsync(string sql) => (await Program(InstalledPrograms.Current("psql")).RunAsync(["-XAtc", sql, url])).Lines;
     }
 
     [Fact]

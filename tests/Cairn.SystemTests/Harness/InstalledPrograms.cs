@@ -21,6 +21,8 @@ internal static class InstalledPrograms
 
     public static string MotoServer { get; } = Find("moto", "bin/moto_server");
 
+    public static string RsyslogFolder { get; } = Find("rsyslog", "");
+
     public static string TrinoFolder { get; } = Find("trino", "");
 
     public static string KubernetesFolder { get; } = Find("kubernetes", "");

@@ -43,9 +43,12 @@ internal sealed class TableClient(int port, string key = TableClient.Key) : IDis
     }
 
     /// <summary>Creates a source with the name of its topic and table. It needs the store's credentials.</summary>
-    public async Task AddSourceAsync(ProcessNode store, string brokers, string name)
+    public Task AddSourceAsync(ProcessNode store, string brokers, string name) =>
+        AddSourceAsync(store, name, new { table = name, topic = name, brokers });
+
+    public async Task AddSourceAsync(ProcessNode store, string name, object body)
     {
-        HttpRequestMessage request = Post($"sources/{name}", new { table = name, topic = name, brokers });
+        HttpRequestMessage request = Post($"sources/{name}", body);
         request.Method = HttpMethod.Put;
         request.Headers.Add("X-API-Key", $"{store.AccessKey}:{store.SecretKey}");
         (HttpStatusCode status, string text) = await SendAsync(request);

@@ -165,7 +165,9 @@ internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEng
             {
                 JsonNode values = JsonNode.Parse(line.Span)!;
                 rows.RemoveAll(row => scan.HasUniqueIds && HasKey(scan, row, [IdOf(values)]));
-                rows.Add((null, 0, values));
+
+                // A scan without unique IDs has deletions only as the keys of a DeleteJob.
+                rows.AddRange(scan.HasUniqueIds && values[RowShape.DeletedField] is not null ? [] : [(null, 0, values)]);
             });
         }
 

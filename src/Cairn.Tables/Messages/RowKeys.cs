@@ -1,0 +1,70 @@
+using System.Text.Json;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Rows;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Tables.Messages;
+
+/// <summary>Finds the key of a message's row, for a mapping that identifies rows.</summary>
+/// <remarks>Invariant: a row, its deletion and its tombstone get the same key, and no key is ever generated.</remarks>
+internal sealed class RowKeys(TableOutline table, SourceMapping mapping)
+{
+    private static readonly JsonSerializerOptions IdOptions = new() { Encoder = JsonText.Writing.Encoder };
+
+    private readonly bool _isKafkas = mapping.Key is [SourceMapping.KafkaKey];
+
+    /// <summary>Returns the texts of the key's fields, or null if one of them has none.</summary>
+    /// <param name="row">The row, or null for a tombstone.</param>
+    /// <param name="key">Kafka's key, which supplies the fields that the row lacks.</param>
+    public string[]? Find(MessageFields? row, MessageKey key)
+    {
+        IReadOnlyList<string> fields = ListFields(key);
+        row = _isKafkas ? null : row;
+
+        // A single value is the key if the mapping says so, or if it names no field that could be missing by mistake.
+        bool takesText = fields.Count == 1 && (_isKafkas || (mapping.HasTombstones && (row is null || mapping.Key.Count == 0)));
+        string?[] parts = [.. fields.SelectMany(field => field == SourceMapping.KafkaKey && !table.IsExact
+            ? key.Fields is { All.Count: > 0 } whole ? key.Names.Select(name => MessageFields.TextOf(whole.Find(name))) : [key.Text]
+            : [(row?.Find(field) ?? key.Fields?.Find(field)) is { } value ? MessageFields.TextOf(value) : takesText ? key.Text : null])];
+        return parts.Contains(null) || (parts is [""] && !table.IsExact) ? null : [.. parts.OfType<string>()];
+    }
+
+    /// <exception cref="TableException">Invalid: a field has no value.</exception>
+    public string[] Read(MessageFields? row, MessageKey key) => Find(row, key) ?? throw TableException.Invalid(
+        $"The message has no text or number for its key ({string.Join(", ", ListFields(key))})"
+        + (row is null || _isKafkas ? ". Kafka's key must be a text, or a JSON object with the fields of the key." : ", and a source "
+            + "never invents one. Name the fields that identify a row with the option key."));
+
+    /// <summary>Returns a row with this key. The fields are changed to agree with it.</summary>
+    public RowInput Identify(MessageFields row, MessageKey key, string[] parts)
+    {
+        if (!table.IsExact)
+        {
+            if (ListFields(key) is [var only] && ColumnName.Fold(only) == FixedColumns.Id.Name)
+            {
+                row.Remove(only);
+            }
+
+            return new(parts is [var single] ? single : JsonSerializer.Serialize(parts, IdOptions), null, default);
+        }
+
+        foreach ((string column, string part) in table.PrimaryKey.Zip(parts).Where(pair => _isKafkas || row.Find(pair.First) is null))
+        {
+            row.Remove(column);
+            row.Add(column, MessageFields.ValueOf(part));
+        }
+
+        return default;
+    }
+
+    public RowInput Delete(string[] parts)
+    {
+        MessageFields fields = new();
+        return Identify(fields, default, parts) with { Payload = table.IsExact ? fields.Encode() : default, IsDeletion = true };
+    }
+
+    private IReadOnlyList<string> ListFields(MessageKey key) => table.IsExact ? table.PrimaryKey
+        : mapping.Key.Count > 0 ? mapping.Key
+        : mapping.HasTombstones && key.Names is [_, ..] names ? names
+        : [FixedColumns.Id.Name];
+}

@@ -1,0 +1,157 @@
+using System.Text;
+using System.Text.Json;
+using Cairn.Import;
+using Cairn.Import.Files;
+using Cairn.Tables.Rows;
+using Cairn.Tables.Writing;
+using Cairn.TestSupport.Simulation.Tables;
+using Xunit;
+
+namespace Cairn.FunctionalTests.Sql;
+
+/// <summary>A key always means the same column, by whichever way its rows arrive.</summary>
+public sealed class KeyNameTests(SqlTables tables) : IClassFixture<SqlTables>
+{
+    private static readonly string[] Keys = ["t", "T", "+1", "-1", "host.name", "host_name", "Host Name", "t_2"];
+
+    private readonly string _table = $"t{Guid.NewGuid():N}";
+
+    /// <summary>Each key always has the same value, so a column with two values has mixed two keys.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    public async Task Keys_that_have_met_keep_their_columns(int seed)
+    {
+        Random random = new(seed);
+        Func<string[], Task>[] writers = [WriteAsync, ImportJsonAsync, ImportCsvAsync, ImportParquetAsync];
+        int[] counts = new int[Keys.Length];
+        for (int round = 0; round < 14; round++)
+        {
+            // The first row has one key of each kind, and the second all of them.
+            string[] keys = round == 0 ? [random.GetItems(Keys[..2], 1)[0], random.GetItems(Keys[2..4], 1)[0]]
+                : [.. Keys.OrderBy(_ => random.Next()).Take(round == 1 ? Keys.Length : random.Next(1, Keys.Length))];
+            await writers[(seed + round) % writers.Length](keys);
+            Array.ForEach(keys, key => counts[ValueOf(key)]++);
+        }
+
+        string found = await tables.ReadAsync($"""
+            SELECT min(v)::INT AS low, max(v)::INT AS high, count(*) AS n
+            FROM (UNPIVOT (SELECT COLUMNS(* EXCLUDE (id, timestamp))::DOUBLE FROM {_table}) ON COLUMNS(*) INTO NAME c VALUE v)
+            GROUP BY c ORDER BY 1
+            """);
+        Assert.Equal(string.Join(' ', counts.Select((count, value) => $"{value},{value},{count}")), found);
+    }
+
+    [Fact]
+    public async Task Similar_keys_share_a_column_until_they_meet_and_the_exact_one_keeps_it()
+    {
+        await tables.RunAsync($"CREATE TABLE {_table} (city VARCHAR)");
+        Assert.Empty((await tables.WriteAsync(_table, "a - {'City':'a'}", "b - {'city':'b','Order Date':1}", "c - {'order-date':2}")).Notes);
+        WriteReceipt receipt = await tables.WriteAsync(_table, "d - {'CITY':'D'}", "e - {'CITY':'E','city':'e'}");
+
+        Assert.StartsWith("The key 'CITY' is stored in the column city_2", Assert.Single(receipt.Notes));
+        Assert.Equal("a,, b,,1 ,,2 ,D, e,E,", await tables.ReadAsync($"SELECT city, city_2, order_date FROM {_table} ORDER BY id"));
+    }
+
+    [Fact]
+    public async Task Keys_with_other_signs_never_share_a_column()
+    {
+        await tables.WriteAsync(_table, "a - {'+1':5}");
+        await tables.WriteAsync(_table, "b - {'-1':3}");
+        Assert.Equal("5, ,3", await tables.ReadAsync($"SELECT _1, _1_2 FROM {_table} ORDER BY id"));
+    }
+
+    [Fact]
+    public async Task A_table_that_an_earlier_release_has_numbered_keeps_the_order_of_its_producer()
+    {
+        await tables.RunAsync($"CREATE TABLE {_table} (t DOUBLE, t_2 DOUBLE)");
+        await tables.WriteAsync(_table, "a - {'T':1,'t':2}");
+        await tables.WriteAsync(_table, "b - {'t':2,'T':1}", "c - {'t':2}");
+        Assert.Equal("1,2 1,2 ,2", await tables.ReadAsync($"SELECT t, t_2 FROM {_table} ORDER BY id"));
+    }
+
+    [Fact]
+    public async Task A_partial_update_uses_the_columns_of_the_keys()
+    {
+        await tables.WriteAsync(_table, "a - {'T':1}", "b - {'x':0}");
+        await tables.WriteAsync(_table, "c - {'t':2,'T':3}");
+        await tables.Service.Changes.UpdateAsync(_table, new("c", null, """{"t":4}"""u8.ToArray()), isPartial: true, default);
+        await tables.Service.Changes.UpdateAsync(_table, new("b", null, """{"X":5,"x":6}"""u8.ToArray()), isPartial: true, default);
+        await tables.WriteAsync(_table, "d - {'X':7}");
+        Assert.Equal("1,,, ,,6,5 3,4,, ,,,7", await tables.ReadAsync($"SELECT t, t_2, x, x_2 FROM {_table} ORDER BY id"));
+    }
+
+    [Fact]
+    public async Task A_node_with_an_outdated_table_follows_the_columns_that_another_has_chosen()
+    {
+        MemoryBucket bucket = new(TimeProvider.System);
+        await using SqlTables first = new(bucket, options => options), second = new(bucket, options => options, new() { NodeId = "other" });
+        await first.RunAsync("CREATE TABLE t (v DOUBLE)");
+        await second.WriteAsync("t", "a - {'v':1}");
+        await first.WriteAsync("t", "b - {'v':1,'V':2}");
+        await second.WriteAsync("t", "c - {'V':2}");
+        Assert.Equal("1, 1,2 ,2", await first.ReadAsync("SELECT v, v_2 FROM t ORDER BY id"));
+    }
+
+    [Theory]
+    [InlineData("ID,id,Timestamp,timestamp\nx,a,1,2024-05-01t10:00:00z\n")]
+    [InlineData("""{"ID":"x","id":"a","Timestamp":1,"timestamp":"2024-05-02T09:58:60+23:59"}""")]
+    public async Task The_exact_spellings_of_id_and_timestamp_win_in_an_import(string text)
+    {
+        await ImportAsync(text);
+        Assert.Equal("a,2024-05-01T10:00:00Z,x,1", await tables.ReadAsync($"SELECT id, timestamp, id_2, timestamp_2 FROM {_table}"));
+    }
+
+    [Fact]
+    public async Task A_full_table_warns_first_and_has_a_way_out()
+    {
+        await tables.RunAsync($"CREATE TABLE {_table} (a DOUBLE) WITH (auto_columns = 10)");
+        Assert.Empty((await tables.WriteAsync(_table, "a - {'b':1,'c':1,'d':1}")).Notes);
+        await tables.Service.FlushAsync(_table, default);
+        Assert.StartsWith("The table has 9 columns.", (await tables.WriteAsync(_table, "b - {'e':1,'f':1,'g':1}")).Notes.Single());
+        await tables.Service.FlushAsync(_table, default);
+        Assert.Contains("value of i, so it", (await tables.WriteAsync(_table, "c - {'h':1,'i':2}")).Misfits.Single().Message);
+
+        await tables.RunAsync(
+            $"ALTER TABLE {_table} SET (auto_columns = 0)", $"ALTER TABLE {_table} DROP COLUMN b", $"ALTER TABLE {_table} ADD COLUMN i INT");
+        await tables.WriteAsync(_table, "d - {'b':3,'i':4}");
+        await tables.AssertBeforeAndAfterFlushAsync(
+            _table,
+            $"SELECT i, _rest->>'$.*' AS other FROM {_table} WHERE id > 'b' ORDER BY id",
+            "{'i':null,'other':['2']} {'i':4,'other':['3']}");
+    }
+
+    private static int ValueOf(string key) => Array.IndexOf(Keys, key);
+
+    private static byte[] ToJson(string[] keys) => JsonSerializer.SerializeToUtf8Bytes(keys.ToDictionary(key => key, ValueOf));
+
+    private Task WriteAsync(string[] keys) => tables.Service.Writes.WriteAsync(_table, [new RowInput(null, null, ToJson(keys))], null, default);
+
+    private Task ImportJsonAsync(string[] keys) => ImportAsync(Encoding.UTF8.GetString(ToJson(keys)));
+
+    private Task ImportCsvAsync(string[] keys) =>
+        ImportAsync($"id,{string.Join(',', keys)}\nx,{string.Join(',', keys.Select(ValueOf))}\n", "header_line");
+
+    /// <summary>The engine writes no names that differ only in case, so one of them is patched into the file.</summary>
+    private async Task ImportParquetAsync(string[] keys)
+    {
+        await using FileStream file = await tables.ExportParquetAsync(
+            $"SELECT {string.Join(", ", keys.Select(key => $"{ValueOf(key)} AS \"{(key == "T" ? "~" : key)}\""))}");
+        byte[] content = new byte[file.Length];
+        RandomAccess.Read(file.SafeFileHandle, content, 0);
+        int footer = content.Length - 8 - BitConverter.ToInt32(content.AsSpan(^8));
+        string patched = Encoding.Latin1.GetString(content[footer..]).Replace("\u0018\u0001~", "\u0018\u0001T", StringComparison.Ordinal);
+        RandomAccess.Write(file.SafeFileHandle, Encoding.Latin1.GetBytes(patched), footer);
+        await new FileImport(tables.Service, tables.Engine).LoadAsync(_table, file, null, new(), default);
+    }
+
+    private async Task ImportAsync(string text, string option = "")
+    {
+        await using FileStream file = await tables.Engine.OpenTemporaryAsync();
+        await file.WriteAsync(Encoding.UTF8.GetBytes(text));
+        ImportOptions options = ImportOptions.Parse(name => name == option ? "1" : null);
+        await new FileImport(tables.Service, tables.Engine).LoadAsync(_table, file, null, options, default);
+    }
+}
