@@ -275,3 +275,13 @@ groups:
         annotations:
           summary: "The Kafka source {{ $labels.source }} has rejected messages in the last 15 minutes."
           description: "Query the table TABLE_rejected, which has each message and the reason."
+
+      - alert: SourceStoresMisfits
+        expr: >-
+          sum by (source) (miniodb_source_misfits_total > min_over_time(miniodb_source_misfits_total[15m])
+          or (miniodb_source_misfits_total > 0 unless max_over_time(miniodb_source_misfits_total[1d] offset 15m)))
+        labels:
+          severity: warning
+        annotations:
+          summary: "The Kafka source {{ $labels.source }} has stored values in the column _rest in the last 15 minutes."
+          description: "Queries of the other columns miss those values. Run 'cairn sql source list' to see an example."

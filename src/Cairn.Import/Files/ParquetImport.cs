@@ -20,11 +20,8 @@ internal sealed class ParquetImport(ParquetUpload file, ImportOptions options, L
         .Where(each => each.First.Name != options.IdColumn && each.First.Name != options.TimestampColumn)
         .Select(each => new ColumnDeclaration(each.First.Name, FindWantedType(each.First.Name, each.Second) ?? TypeOf(each.First.Type)))];
 
-    /// <summary>The file under the names that its rows should have as JSON lines.</summary>
-    public ParquetUpload Readable => HasTwins ? file with { Columns = _cleaned } : file;
-
-    /// <summary>The engine renames titles that differ only in case, so such rows cannot be read under their titles.</summary>
-    private bool HasTwins => !file.Columns.Select(column => column.Name).SequenceEqual(file.Titles);
+    /// <summary>The file with the names that its rows must have as JSON lines.</summary>
+    public ParquetUpload Readable => file with { Columns = _cleaned };
 
     /// <summary>Returns null, and loads no rows, if the file has to be read row by row.</summary>
     public async Task<LoadReceipt?> TryCopyAsync(TableLoads loads, string table, CancellationToken cancellationToken)
@@ -51,7 +48,7 @@ internal sealed class ParquetImport(ParquetUpload file, ImportOptions options, L
         return receipt;
     }
 
-    /// <param name="lines">The rows of the file as JSON lines.</param>
+    /// <param name="lines">The rows of <see cref="Readable"/> as JSON lines.</param>
     public ImportedRows Read(QueryOutput lines)
     {
         if (lines.IsCut)
@@ -60,15 +57,19 @@ internal sealed class ParquetImport(ParquetUpload file, ImportOptions options, L
         }
 
         NoteConversions();
+        IEnumerable<string> renamed = file.Titles.Select(ColumnName.Clean).Except(_cleaned.Select(column => column.Name));
         ImportOptions typed = options with
         {
+            Types = options.Types.ExceptBy(renamed, type => type.Key).ToDictionary(),
             TableTypes = Declared.ToDictionary(column => column.Name, column => column.Type),
         };
         Func<string, bool> isText =
-            Readable.Columns.Where(column => column.Type == "VARCHAR").Select(column => column.Name).ToHashSet().Contains;
+            _cleaned.Where(column => column.Type == "VARCHAR").Select(column => column.Name).ToHashSet().Contains;
         ImportedRows read = JsonRows.Read(lines.Content, typed, notes, mayBeWrapped: false);
-        bool hasTwins = HasTwins;
-        return new(Declared, read.Rows.Select(item => (item.Line, item.Row with { IsText = isText, HasColumnNames = hasTwins })));
+
+        // A row without members is the content of the column payload, whose keys have not been resolved.
+        return new(Declared, read.Rows.Select(item =>
+            (item.Line, item.Row with { IsText = isText, HasColumnNames = item.Row.Members is not null })));
     }
 
     /// <summary>Lists, structures and whatever else has no counterpart become text.</summary>

@@ -97,6 +97,12 @@ public sealed class TableDefinitions
     public async Task ConfigureAsync(string name, Func<TableSettings, TableSettings> change, CancellationToken cancellationToken)
     {
         TableState table = await _core.Names.ReadAsync(TableName.Parse(name), cancellationToken);
+        if (change(table.RequireManaged().Settings).MaxAutoColumns < table.Settings.MaxAutoColumns)
+        {
+            // Queries already show the columns of the log.
+            table = await _flusher.FlushAllAsync(table.Name, cancellationToken);
+        }
+
         await _core.Roots.CommitAsync(table.RequireManaged().Id, ChangeAsync, cancellationToken);
 
         async Task<MetadataEdit?> ChangeAsync(TableState state)

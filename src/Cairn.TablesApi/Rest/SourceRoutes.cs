@@ -24,7 +24,8 @@ internal static class SourceRoutes
         SourceReceipt receipt = await call.Tables.Service.Sources.PutAsync(source, call.Cancellation);
 
         // Only accepted values are audited, because an address may have been refused for a password in it.
-        var audited = new { source.Table, address.Topic, Endpoint = address.Brokers, source.Start, source.Mapping, request.DryRun };
+        bool? dryRun = source.IsDryRun ? true : null;
+        var audited = new { source.Table, address.Topic, Endpoint = address.Brokers, source.Start, source.Mapping, DryRun = dryRun };
         call.Record?.Invoke(JsonSerializer.SerializeToUtf8Bytes(audited, RestJson.Options));
         return new(receipt.Message, Warnings: receipt.Warnings.Count == 0 ? null : receipt.Warnings, Preview: receipt.Preview);
     }

@@ -30,8 +30,9 @@ public sealed class ParquetImportTests(SqlTables tables) : IClassFixture<SqlTabl
         List<string> copyNotes = [], rowNotes = [];
         Assert.NotNull(await new ParquetImport(upload, Parse(options), copyNotes).TryCopyAsync(tables.Service.Loads, _table, default));
 
-        using QueryOutput lines = await tables.Engine.ReadParquetAsync(upload, upload.Rows, default);
-        ImportedRows rows = new ParquetImport(upload, Parse(options), rowNotes).Read(lines);
+        ParquetImport import = new(upload, Parse(options), rowNotes);
+        using QueryOutput lines = await tables.Engine.ReadParquetAsync(import.Readable, upload.Rows, default);
+        ImportedRows rows = import.Read(lines);
         await tables.Service.Loads.LoadAsync($"{_table}_rows", rows.Columns, rows.Rows.Select(row => row.Row), default);
 
         Assert.Equal(rowNotes, copyNotes);

@@ -36,7 +36,7 @@ public sealed class SourceRouteTests(S3Server server)
         source.Remove("partitions");
         Assert.Equal(
             "{'name':'shop','table':'orders','rejected_table':'orders_rejected','topic':'sales',"
-                + "'brokers':'kafka.test:9092','state':'paused','lag':1,'rows':1,'rejected':0}",
+                + "'brokers':'kafka.test:9092','state':'paused','lag':1,'rows':1,'rejected':0,'misfits':0}",
             source.ToJsonString().Replace('"', '\''));
         Assert.Equal(1, (int)(await node.CallAsync("GET /v1/sources"))["sources"]![0]!["lag"]!);
         Assert.Equal(1, (int)(await node.CallAsync("GET /v1/status"))["sources"]![0]!["lag"]!);
@@ -48,6 +48,24 @@ public sealed class SourceRouteTests(S3Server server)
         Assert.Equal("[{'n':1},{'n':2}]", await node.QueryAsync("SELECT n FROM orders ORDER BY n"));
         Assert.Empty((await node.CallAsync("GET /v1/sources"))["sources"]!.AsArray());
         Assert.DoesNotContain("sources", $"{await node.CallAsync("GET /v1/status")}");
+    }
+
+    [Fact]
+    public async Task A_mapping_is_tried_out_stored_and_kept_when_only_the_connection_changes()
+    {
+        const string Mapping = "'format':'connect','key':['a','b'],'time':'at:ms','delete':'gone=1','metadata':true";
+        await using TablesWithTopic tables = await StartAsync(server);
+        tables.Produce("""{"a": 1, "b": 2, "at": 0}""");
+        JsonNode trial = await tables.AddAsync(body: $"{{{Fields},{Mapping},'dry_run':true}}");
+        Assert.Equal("""["1","2"]""", (string?)trial["preview"]!["rows"]![0]!["values"]![0]);
+        Assert.Empty((await tables.Node.CallAsync("GET /v1/sources"))["sources"]!.AsArray());
+        await tables.AddAsync(400, $"{{{Fields},'key':[null]}}");
+
+        await tables.AddAsync(body: $"{{{Fields},{Mapping}}}");
+        await tables.AddAsync();
+        Assert.Equal($"{{{Mapping}}}", (await tables.Node.CallAsync("GET /v1/sources/shop"))["mapping"]!.ToJsonString().Replace('"', '\''));
+        await tables.AddAsync(body: $"{{{Fields},'format':'json'}}");
+        Assert.Null((await tables.Node.CallAsync("GET /v1/sources/shop"))["mapping"]);
     }
 
     [Fact]

@@ -264,6 +264,8 @@ tests:
         values: "_x30 4x30"
       - series: 'miniodb_source_rejected_total{instance="node1:9090", source="_other"}'
         values: "9x30 5x30"
+      - series: 'miniodb_source_misfits_total{instance="node1:9090", source="old"}'
+        values: "0x30 1x30"
     promql_expr_test:
       - expr: count by (alertname, source) (ALERTS{alertstate="firing"})
         eval_time: 35m
@@ -271,6 +273,8 @@ tests:
           - labels: '{alertname="SourceRejectsMessages", source="old"}'
             value: 1
           - labels: '{alertname="SourceRejectsMessages", source="new"}'
+            value: 1
+          - labels: '{alertname="SourceStoresMisfits", source="old"}'
             value: 1
       - expr: count by (alertname, source) (ALERTS{alertstate="firing"})
         eval_time: 55m

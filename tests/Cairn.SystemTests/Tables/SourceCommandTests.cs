@@ -30,7 +30,10 @@ public sealed class SourceCommandTests : IDisposable
         await ExpectAsync($"{add} --sasl-password secret", 2, "use --sasl-password-file");
         await ExpectAsync(add, 1, "This command used TABLES_API_KEY. Unset it");
         _environment.Remove("TABLES_API_KEY");
-        await ExpectAsync(add, 0, "orders_rejected");
+        await ExpectAsync($"{add} --time at:millis", 1, "with the unit s, ms, us or ns");
+        await ExpectAsync($"{add} --dry-run", 0, "Nothing was changed");
+        await ExpectAsync($"{add} --key a --key b --metadata", 0, "orders_rejected");
+        await ExpectAsync("status shop", 0, "--format json --key a --key b --metadata");
         await ExpectAsync("pause shop --json", 0, "\"success\": true");
         await ExpectAsync("status shop", 0, "paused");
 
@@ -50,6 +53,16 @@ public sealed class SourceCommandTests : IDisposable
         ProgramResult result = await RunWithResponseAsync("pause shop", 404, """{"error": "No such route."}""");
         Assert.Equal(1, result.ExitCode);
         Assert.Contains("does not support Kafka sources. Upgrade it.", result.Errors);
+    }
+
+    [Theory]
+    [InlineData("--dry-run")]
+    [InlineData("--key a")]
+    public async Task A_server_that_would_ignore_an_option_is_not_asked_to_add_the_source(string option)
+    {
+        ProgramResult result = await RunWithResponseAsync($"add s --brokers b:1 --topic t --table t {option}", 200, """{"sources": []}""");
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains("neither mappings nor a dry run", result.Errors);
     }
 
     [Theory]

@@ -80,6 +80,31 @@ it('shows sources, their errors and their rejected messages', async () => {
   expect(faults).toEqual([]);
 });
 
+it('adds a source with a mapping after a preview', async () => {
+  const input = '{"sku": "<b>a</b>", "at": 1714557600}\n{"sku": "b"}\n';
+  execFileSync('kcat', ['-P', '-b', brokers, '-t', 'stock', '-p', '0'], { input });
+  const { page, faults } = await openPage(browser);
+  page.setDefaultTimeout(60_000);
+  await signIn(page, `${store.nodes[0]!.console}/tables`);
+  await page.getByRole('button', { name: /^Kafka sources/ }).click();
+  await page.getByRole('button', { name: 'New source' }).click();
+  const dialog = page.getByRole('dialog');
+  const fields = { Name: 'stock', Brokers: brokers, Topic: 'stock', Table: 'stock', Key: 'sku', Time: 'at:s' };
+  for (const [label, value] of Object.entries(fields)) await dialog.getByLabel(label, { exact: true }).fill(value);
+  await dialog.getByRole('button', { name: 'Preview rows' }).click();
+  await dialog.getByRole('row', { name: '0/0 write <b>a</b> 2024-05-01T10:00:00Z' }).waitFor();
+  await dialog.getByText(/offset 1 of partition 0 cannot be stored/).waitFor();
+  for (const width of [390, 1440]) {
+    await page.setViewportSize({ width, height: 900 });
+    expect(await findings(page)).toEqual([]);
+    await picture(page, `source-form-${width}`);
+  }
+
+  await dialog.getByRole('button', { name: 'Add source' }).click();
+  await page.getByRole('region', { name: 'Source stock' }).getByText('--format json --key sku --time at:s').waitFor();
+  expect(faults).toEqual([]);
+});
+
 it('shows neither sources nor an error to a user who may read only one table', async () => {
   const table = 'arn:aws:s3tables:::bucket/cairn-tables/table/default/orders';
   const statement = { Effect: 'Allow', Action: 's3tables:GetTableData', Resource: table };

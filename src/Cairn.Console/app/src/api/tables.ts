@@ -6,6 +6,9 @@ import { ApiError, query, retryAfter, send } from './request';
 /** The name includes the namespace, unless that is the default one. Only `describe` returns the snapshots. */
 export type Table = Responses['GetTable']['table_info'];
 export type Source = Responses['ListSources']['sources'][number];
+export type SourceRequest = Requests['PutSource'];
+export type SourceOutcome = Responses['PutSource'];
+export type SourcePreview = NonNullable<SourceOutcome['preview']>;
 export type ResultPage = Extract<Responses['QueryData'], { result_json: string }>;
 export type Column = ResultPage['columns'][number];
 /** An upper bound on what a statement reads. */
@@ -66,6 +69,10 @@ export const tables = {
     (await json<Responses['GetTable']>(`tables/${encodeURIComponent(name)}`, null, signal)).table_info,
   nodes: async (signal: AbortSignal) => (await json<Responses['GetStatus']>('status', null, signal)).nodes,
   sources: async (signal: AbortSignal) => (await json<Responses['ListSources']>('sources', null, signal)).sources,
+  putSource: async (name: string, body: SourceRequest) => {
+    const init = { body: JSON.stringify(body), headers: { 'Content-Type': 'application/json' } };
+    return (await (await send('PUT', `${Base}tables/sources/${encodeURIComponent(name)}`, init, readEither)).json()) as SourceOutcome;
+  },
   estimate: (sql: string, signal: AbortSignal) => json<Estimate>('query', { sql, dry_run: true }, signal),
   page: (from: { sql: string; limit?: number } | { cursor: string }, signal: AbortSignal) =>
     json<ResultPage>('query', { limit: PageRows, ...from }, signal),

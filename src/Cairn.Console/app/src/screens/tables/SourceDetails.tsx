@@ -3,7 +3,7 @@ import { count, counted } from '../../format';
 import { Button } from '../../parts/Button';
 import { Note, StateWord } from '../../parts/State';
 import { Table } from '../../parts/Table';
-import { lagOf, markOf } from './sources';
+import { lagOf, mappingOf, markOf } from './sources';
 import css from './Tables.module.css';
 
 export function SourceDetails({ source, onShowRejected }: { source: Source; onShowRejected: () => void }) {
@@ -23,6 +23,13 @@ export function SourceDetails({ source, onShowRejected }: { source: Source; onSh
         {source.rejected > 0 && <Button onClick={onShowRejected}>Query rejected messages</Button>}
       </header>
       {source.error && <Note state={source.state === 'stopped' ? 'bad' : 'warn'}>{source.error}</Note>}
+      {source.misfits > 0 && (
+        <Note state="warn">
+          Rows with a value in <code>_rest</code>: {count(source.misfits)}. {source.misfit_example}
+        </Note>
+      )}
+      {source.warning && <Note state="warn">{source.warning}</Note>}
+      {source.mapping && <code>{mappingOf(source.mapping)}</code>}
       <dl>
         {Object.entries(facts).map(([name, value]) => (
           <div key={name}>

@@ -1,5 +1,5 @@
 import { ApiError } from '../../api/request';
-import type { Source } from '../../api/tables';
+import type { Source, SourceRequest } from '../../api/tables';
 import { count } from '../../format';
 import type { State } from '../../parts/State';
 import { partsOf, quoted } from './statement';
@@ -33,3 +33,49 @@ export const rejectedRowsOf = (source: Pick<Source, 'topic' | 'rejected_table'>)
     'ORDER BY timestamp DESC, kafka_partition, kafka_offset, part',
     'LIMIT 100',
   ].join('\n');
+
+/** Writes a mapping as the options of the command line. */
+export const mappingOf = ({ format, key, time, delete: deletes, metadata }: NonNullable<Source['mapping']>) =>
+  [
+    `--format ${format}`,
+    ...key.map(field => `--key ${field}`),
+    time && `--time ${time}`,
+    deletes && `--delete ${deletes}`,
+    metadata && '--metadata',
+  ]
+    .filter(Boolean)
+    .join(' ');
+
+/** The fields of the form for a new source. */
+export const EmptyDraft = {
+  name: '',
+  brokers: '',
+  topic: '',
+  table: '',
+  start: '',
+  format: 'json',
+  key: '',
+  time: '',
+  delete: '',
+  metadata: false,
+  user: '',
+  password: '',
+  mechanism: 'plain',
+  tls: false,
+  authority: '',
+};
+
+export type Draft = typeof EmptyDraft;
+
+/** Omits the empty fields, which the server would refuse. */
+export function toRequest(draft: Draft): SourceRequest {
+  const { brokers, topic, table, start, format, time, delete: deletes, user, authority, tls, metadata } = draft;
+  const texts = { brokers, topic, table, start, format, time, delete: deletes, cert_authority: tls ? authority : '' };
+  return {
+    ...Object.fromEntries(Object.entries(texts).flatMap(([name, text]) => (text.trim() === '' ? [] : [[name, text.trim()]]))),
+    key: draft.key.split(',').flatMap(field => field.trim() || []),
+    metadata,
+    tls,
+    ...(user + draft.password !== '' && { sasl: true, sasl_username: user, sasl_password: draft.password, sasl_mechanism: draft.mechanism }),
+  };
+}
