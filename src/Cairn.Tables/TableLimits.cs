@@ -11,7 +11,7 @@ public static class TableLimits
     public const int SourceColumns = 900;
 
     public const string ColumnRemedy =
-        "To make room, stop new columns with ALTER TABLE ... SET (auto_columns = 0), and drop those that you do not need.";
+        "To free columns, stop new ones with ALTER TABLE ... SET (auto_columns = 0), and drop those that you do not need.";
 
     public const int IdLength = 255;
 

@@ -69,7 +69,8 @@ internal sealed class SourceCommand(Func<ParseResult, Func<TablesClient, Task<in
         {
             try
             {
-                if (options.NeedsMappings(parsed) && !(await client.GetAsync(Route, CancellationToken.None)).TryGetProperty("formats", out _))
+                if (options.NeedsMappings(parsed)
+                    && !(await client.GetAsync(Route, CancellationToken.None)).TryGetProperty("formats", out _))
                 {
                     throw new TablesException("This server's release supports neither mappings nor a dry run. Upgrade it.");
                 }

@@ -57,7 +57,7 @@ internal static class SourceText
         output.WriteLine($"Lag:       {Format(source, "lag")}");
         output.WriteLine($"Rows:      {Format(source, "rows")}");
         output.WriteLine($"Rejected:  {rejected}{location}");
-        WriteIfPresent("Misfits:  ", DescribeMisfits(source));
+        WriteIfPresent("Warning:  ", DescribeMisfits(source));
         JsonElement partitions = source.GetProperty("partitions");
         if (partitions.GetArrayLength() > 0)
         {

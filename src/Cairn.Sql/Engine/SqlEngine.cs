@@ -162,8 +162,9 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         using FileLease files = new(_cache);
         await files.PrepareAsync([all], cancellationToken);
 
-        // A query waits for the keys of the log, so they must not queue behind a compaction.
-        (WorkerPool pool, TimeSpan limit) = all.Files.Count == 0 ? (_readers, _options.QueryTimeout) : (_writers, WriteTimeout);
+        // A query waits for the keys of the log, so they must not queue behind a compaction. A flush sets no HasUniqueIds.
+        (WorkerPool pool, TimeSpan limit) =
+            all is { Files: [], HasUniqueIds: true } ? (_readers, _options.QueryTimeout) : (_writers, WriteTimeout);
         return await pool.RunAsync(limit, (worker, stop) => KeyListing.RunAsync(worker, all, files, stop), cancellationToken);
     });
 

@@ -48,6 +48,9 @@ internal sealed record TableOutline
 
     public Spellings Spellings { get; init; } = Spellings.None;
 
+    /// <inheritdoc cref="TableProperties.AllSpellings"/>
+    public bool HasAllSpellings { get; init; } = true;
+
     /// <summary>The names of the columns of the primary key, in its order. Empty if the table has none.</summary>
     public IReadOnlyList<string> PrimaryKey => Settings.HasUniqueIds ? Shape.KeyNames : [];
 

@@ -16,6 +16,9 @@ internal static class TableProperties
     /// <inheritdoc cref="Schemas.Spellings"/>
     public const string Spellings = "cairn.spellings";
 
+    /// <summary>The table has recorded spellings since its creation, so no earlier release has numbered its columns.</summary>
+    public const string AllSpellings = "cairn.spellings.complete";
+
     /// <summary>For each lane, the last number that is in the files.</summary>
     public const string Folded = "cairn.log.folded";
 

@@ -32,6 +32,7 @@ internal sealed class TableState
             IsFenced = properties.ContainsKey(TableProperties.Fence),
             SchemaId = metadata.SchemaId,
             Shape = new RowShape(metadata.Columns),
+            HasAllSpellings = properties.ContainsKey(TableProperties.AllSpellings),
             Spellings = Spellings.Decode(
                 properties.GetValueOrDefault(TableProperties.Spellings), $"The property {TableProperties.Spellings} in {root.Metadata}"),
         };

@@ -237,6 +237,7 @@ internal sealed class TableCore
             edit.SetProperty(property, value);
         }
 
+        edit.SetProperty(TableProperties.AllSpellings, FixedColumns.AreIn(columns) ? "true" : null);
         string fields = FixedColumns.AreIn(columns) ? ManifestCodec.DayFields : "[]";
         edit.AddPartitionSpec(new JsonObject { ["fields"] = JsonNode.Parse(fields) });
         return edit;
@@ -271,6 +272,13 @@ internal sealed class TableCore
     public async Task<TableState?> TryRecordSpellingsAsync(
         string tableId, KeyNames names, Func<string, bool> isUsed, CancellationToken cancellationToken)
     {
+        if (names.HasCreators)
+        {
+            List<LogObject> log = await PlanAsync(async () =>
+                await Log.LoadAsync((await Log.FindAsync(tableId, cancellationToken))?.Unfolded ?? [], cancellationToken));
+            names.YieldTo(log.SelectMany(item => item.Header.Kinds.Keys).ToHashSet().Contains);
+        }
+
         TableState? seen = null;
         seen = await Roots.EditAsync(tableId, Record, cancellationToken) ?? seen;
         return seen is not null && names.MergeInto(seen.Outline.Spellings, isUsed) == seen.Outline.Spellings ? seen : null;

@@ -176,7 +176,11 @@ public sealed class TableDefinitions
             List<Column> columns =
                 [.. ColumnChanges.Apply(state.Metadata, changes).Select(defaults.Complete).Select(adapt)];
             RetentionColumns.DemandKept(state, columns);
-            return _core.Roots.Edit(state).SetColumns(columns);
+            HashSet<string> gone =
+                [.. state.Metadata.Columns.Select(column => ColumnName.Fold(column.Name)).Except(columns.Select(each => each.Name))];
+            Spellings kept = state.Outline.Spellings.WithoutCreators(gone);
+            MetadataEdit edit = _core.Roots.Edit(state).SetColumns(columns);
+            return kept == state.Outline.Spellings ? edit : edit.SetProperty(TableProperties.Spellings, kept.Json);
         }, cancellationToken);
     }
 }

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 
 namespace Cairn.Tables.Messages;
@@ -8,18 +7,6 @@ namespace Cairn.Tables.Messages;
 /// <param name="After">The row after the change, or null for a deletion.</param>
 internal sealed record ChangeEvent(MessageFields? Before, MessageFields? After)
 {
-    // The default of the connector's option unavailable.value.placeholder.
-    private const string Unavailable = "__debezium_unavailable_value";
-
-    private static readonly byte[] UnavailableBytes = Encoding.ASCII.GetBytes(Unavailable);
-
-    // It takes the form of the column: text, bytes in three encodings, a list of texts or of numbers, or a map.
-    private static readonly string[] UnavailableTexts =
-    [
-        Unavailable, Convert.ToBase64String(UnavailableBytes), Convert.ToHexStringLower(UnavailableBytes),
-        $"{{\"{Unavailable}\":\"{Unavailable}\"}}",
-    ];
-
     public static bool IsOne(JsonElement json) => ConnectSchema.Get(json, "op")?.ValueKind == JsonValueKind.String
         && (json.TryGetProperty("after", out _) || json.TryGetProperty("before", out _) || json.TryGetProperty("source", out _));
 
@@ -36,24 +23,13 @@ internal sealed record ChangeEvent(MessageFields? Before, MessageFields? After)
                 + "Delete the rows that are older than this message with SQL.",
             not ("c" or "r" or "u") => "The event does not change a row. Its op must be c, r, u or d.",
             _ when after is null => "The field after must be a JSON object. For MongoDB, flatten the events and use the format connect.",
-            _ => after.All.FirstOrDefault(field => IsUnavailable(field.Value)).Name is { } name
-                ? $"The event lacks the unchanged value of {name}. In PostgreSQL, set the table's REPLICA IDENTITY to FULL, and "
-                    + "update the row again."
-                : null,
+            _ => null,
         };
-        return problem is null ? new(before, json.GetProperty("op").ValueEquals("d") ? null : after) : throw TableException.Invalid(problem);
+        return problem is null
+            ? new(before, json.GetProperty("op").ValueEquals("d") ? null : after)
+            : throw TableException.Invalid(problem);
     }
 
     private static MessageFields? ReadRow(JsonElement json, string name) =>
         ConnectSchema.Get(json, name) is { ValueKind: JsonValueKind.Object } row ? new(row) : null;
-
-    private static bool IsUnavailable(JsonElement value) => value.ValueKind switch
-    {
-        JsonValueKind.String => UnavailableTexts.Any(value.ValueEquals),
-        JsonValueKind.Object => value.TryGetProperty(Unavailable, out _),
-        JsonValueKind.Array when value.GetArrayLength() == 1 => IsUnavailable(value[0]),
-        JsonValueKind.Array => value.GetArrayLength() == UnavailableBytes.Length
-            && value.EnumerateArray().Select(item => item.GetRawText()).SequenceEqual(UnavailableBytes.Select(code => $"{code}")),
-        _ => false,
-    };
 }

@@ -7,10 +7,11 @@ using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Messages;
 
-/// <summary>The schema of a value, as Kafka Connect's JSON converter writes it. It decodes the logical types of Connect and Debezium.</summary>
+/// <summary>The schema of a value, as Kafka Connect writes it in JSON. It decodes the logical types of Connect and Debezium.</summary>
 /// <remarks>Invariant: a value that cannot be decoded exactly, such as an infinite date, stays as it is.</remarks>
 internal sealed class ConnectSchema
 {
+    private const long NanosecondsPerSecond = 1_000_000_000;
     private const int MaxScale = 1000;
     private const int MaxDecimalLength = 4096;
 
@@ -26,7 +27,8 @@ internal sealed class ConnectSchema
         (_meaning, _unitNanoseconds) = ReadMeaning(name);
         _scale = ReadInteger(Get(Get(schema, "parameters"), "scale"));
         _items = Get(schema, "items") is { } items ? new(items) : null;
-        foreach (JsonElement field in Get(schema, "fields") is { ValueKind: JsonValueKind.Array } list ? list.EnumerateArray().ToArray() : [])
+        JsonElement[] fields = Get(schema, "fields") is { ValueKind: JsonValueKind.Array } list ? [.. list.EnumerateArray()] : [];
+        foreach (JsonElement field in fields)
         {
             _fields[MessageFields.TextOf(Get(field, "field")) ?? ""] = new(field);
         }
@@ -122,6 +124,9 @@ internal sealed class ConnectSchema
     private static int? ReadInteger(JsonElement? value) =>
         int.TryParse(MessageFields.TextOf(value), CultureInfo.InvariantCulture, out int number) ? number : null;
 
+    private static string WriteFraction(Int128 nanoseconds) =>
+        nanoseconds == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $".{nanoseconds:D9}").TrimEnd('0');
+
     /// <summary>The bytes are the unscaled number in two's complement, with the most significant first.</summary>
     private static string? DecodeDecimal(JsonElement? value, int? scale)
     {
@@ -167,13 +172,18 @@ internal sealed class ConnectSchema
         }
 
         Int128 nanoseconds = (Int128)units * _unitNanoseconds;
-        long microseconds = long.CreateSaturating((nanoseconds - (nanoseconds < 0 ? 999 : 0)) / 1000);
-        string? format = _meaning switch
+        if (_meaning == Meaning.Time)
         {
-            Meaning.Date => "yyyy-MM-dd",
-            Meaning.Timestamp => "yyyy-MM-dd'T'HH:mm:ss.FFFFFF",
-            _ => microseconds is >= 0 and < TimeSpan.MicrosecondsPerDay ? "HH:mm:ss.FFFFFF" : null,
-        };
-        return format is null ? null : TimeText.FromMicroseconds(microseconds)?.ToString(format, CultureInfo.InvariantCulture);
+            // PostgreSQL has the time 24:00:00, and MySQL has any duration.
+            (Int128 total, Int128 fraction) = Int128.DivRem(Int128.Abs(nanoseconds), NanosecondsPerSecond);
+            return string.Create(
+                CultureInfo.InvariantCulture,
+                $"{(nanoseconds < 0 ? "-" : "")}{total / 3600:D2}:{total / 60 % 60:D2}:{total % 60:D2}{WriteFraction(fraction)}");
+        }
+
+        Int128 rest = ((nanoseconds % NanosecondsPerSecond) + NanosecondsPerSecond) % NanosecondsPerSecond;
+        return TimeText.FromMicroseconds(long.CreateSaturating((nanoseconds - rest) / 1000)) is not { } time ? null
+            : _meaning == Meaning.Date ? time.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture)
+            : time.ToString("s", CultureInfo.InvariantCulture) + WriteFraction(rest);
     }
 }

@@ -24,7 +24,7 @@ internal static class MappingCheck
             { TimeField: { } field } when table.IsExact
                 && (MessageMapper.FindTimeColumn(table, field) ?? table.Shape.Find(FixedColumns.Timestamp.Name)) is null =>
                 $"The table {table.Name} has no column for the time. Add the column {ColumnName.Clean(field)} or timestamp.",
-            { Metadata: true } when table.IsExact && !SourceMapping.MetadataColumns.Any(column => table.Shape.Find(column.Name) is not null) =>
+            { Metadata: true } when table.IsExact && SourceMapping.MetadataColumns.All(column => table.Shape.Find(column.Name) is null) =>
                 $"The table {table.Name} has no column for the metadata. Add kafka_key, kafka_partition or kafka_offset.",
             _ => null,
         };
@@ -63,7 +63,7 @@ internal static class MappingCheck
                 _ => null,
             };
         }
-        catch (Exception failure) when (failure is JsonException or InvalidOperationException)
+        catch (Exception failure) when (failure is JsonException or InvalidOperationException or TableException)
         {
             return null;
         }

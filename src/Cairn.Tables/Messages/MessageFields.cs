@@ -36,10 +36,15 @@ internal sealed class MessageFields
     /// <summary>Of several fields with one name, the first keeps the column.</summary>
     public void Prepend(string name, JsonElement value) => _fields.Insert(0, (name, value));
 
-    /// <summary>Finds a field by its exact name, by a similar one, or by a path such as source.ts_ms.</summary>
+    /// <summary>Returns the spelling that the object has for a column. A field that a mapping names must be spelled exactly.</summary>
+    public string Spell(string column) => _fields.Exists(field => field.Name == column)
+        ? column
+        : _fields.FindLast(field => ColumnName.Clean(field.Name) == ColumnName.Clean(column)).Name ?? column;
+
+    /// <summary>Finds a field by its name, or by a path such as source.ts_ms.</summary>
     public JsonElement? Find(string name)
     {
-        if (IndexOf(name) is >= 0 and var index)
+        if (_fields.FindLastIndex(field => field.Name == name) is >= 0 and var index)
         {
             return _fields[index].Value;
         }
@@ -50,18 +55,8 @@ internal sealed class MessageFields
             .FirstOrDefault(found => found is not null);
     }
 
-    /// <summary>Removes the field that Find returns, unless it is nested.</summary>
-    /// <returns>Its name as the message spells it, or else the given one.</returns>
-    public string Remove(string name)
-    {
-        if (IndexOf(name) is >= 0 and var index)
-        {
-            name = _fields[index].Name;
-            _fields.RemoveAt(index);
-        }
-
-        return name;
-    }
+    /// <summary>Removes a field, unless it is nested.</summary>
+    public void Remove(string name) => _fields.RemoveAll(field => field.Name == name);
 
     public ReadOnlyMemory<byte> Encode()
     {
@@ -80,9 +75,4 @@ internal sealed class MessageFields
 
         return json.WrittenSpan.ToArray();
     }
-
-    /// <summary>A name with other punctuation is another field, which must not stand in for a missing one.</summary>
-    private int IndexOf(string name) => _fields.FindLastIndex(field => field.Name == name) is >= 0 and var exact
-        ? exact
-        : _fields.FindLastIndex(field => ColumnName.AreAlike(field.Name, name));
 }

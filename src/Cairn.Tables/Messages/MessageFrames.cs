@@ -16,11 +16,10 @@ internal static class MessageFrames
         return message[(message.Span.StartsWith(Encoding.UTF8.Preamble) ? Encoding.UTF8.Preamble.Length : 0)..].Trim(" \t\r\n"u8);
     }
 
-    /// <summary>Replaces the contents of a list with the texts that should be objects. A single line is not parsed.</summary>
+    /// <summary>Adds the texts that should be objects to an empty list. A single line is not parsed.</summary>
     /// <exception cref="TableException">Invalid.</exception>
     public static void Split(byte[] message, List<ReadOnlyMemory<byte>> objects)
     {
-        objects.Clear();
         ReadOnlyMemory<byte> json = Strip(message);
         if (json.Span is [(byte)'{', .., (byte)'}'] && !json.Span.Contains((byte)'\n'))
         {

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
+using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Messages;
 
@@ -9,9 +10,13 @@ namespace Cairn.Tables.Messages;
 /// <param name="Text">The text of anything else. It is null if the key is missing or binary.</param>
 internal readonly record struct MessageKey(MessageFields? Fields, string? Text)
 {
+    // A key with a schema for each of 32 fields is much shorter.
+    private const int MaxJsonBytes = 16 << 10;
+
     /// <summary>The names of its fields. They are sorted, because a producer can change their order.</summary>
     public string[] Names => [.. Fields?.All.Select(each => each.Name).Order(StringComparer.Ordinal).ToArray() ?? []];
 
+    /// <exception cref="TableException">Invalid: it is too large to identify a row.</exception>
     public static MessageKey Read(byte[]? key, ConnectEnvelopes envelopes)
     {
         if (key is null)
@@ -19,14 +24,16 @@ internal readonly record struct MessageKey(MessageFields? Fields, string? Text)
             return default;
         }
 
-        ReadOnlySpan<byte> json = MessageFrames.Strip(key).Span;
+        ReadOnlySpan<byte> json = key.Length <= MaxJsonBytes ? MessageFrames.Strip(key).Span : throw TooLarge();
         try
         {
             // A number in eight bytes can look like a digit behind Confluent's prefix, so that needs an object or a string.
             if (json is [(byte)'{' or (byte)'"', ..] && Utf8.IsValid(json))
             {
                 JsonElement value = envelopes.Unwrap(JsonElement.Parse(json)).Payload;
-                return value.ValueKind == JsonValueKind.Object ? new(new(value), null) : new(null, MessageFields.TextOf(value));
+                return value.ValueKind != JsonValueKind.Object ? new(null, MessageFields.TextOf(value))
+                    : value.GetPropertyCount() <= KeyColumns.MaxCount ? new(new(value), null)
+                    : throw TooLarge();
             }
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException)
@@ -43,4 +50,7 @@ internal readonly record struct MessageKey(MessageFields? Fields, string? Text)
 
     /// <summary>Clients of PostgreSQL would cut a text at its first NUL.</summary>
     public static bool IsText(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) && !bytes.Contains((byte)0);
+
+    private static TableException TooLarge() => TableException.Invalid(
+        $"Kafka's key can have at most {MaxJsonBytes >> 10} KiB and {KeyColumns.MaxCount} fields. Have the producer shorten it.");
 }

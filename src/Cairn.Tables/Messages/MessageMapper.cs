@@ -27,43 +27,28 @@ internal sealed class MessageMapper(TableOutline table, SourceMapping mapping)
         table.Shape.Find(new KeyNames(table).Resolve([field])[0]) is { } column
         && (table.IsExact || !FixedColumns.IsReserved(ColumnName.Clean(field))) ? column : null;
 
-    public RowInput[] ReadTombstone(TopicMessage message)
-    {
-        if (!mapping.HasTombstones)
-        {
-            throw UnexpectedTombstone();
-        }
-
-        MessageKey key = MessageKey.Read(message.Key, _keys);
-        if (mapping.Delete == SourceMapping.Tombstone)
-        {
-            return [_rowKeys.Delete(_rowKeys.Read(null, key))];
-        }
-
-        // Debezium's tombstone follows a deletion, and matters only if Kafka has compacted that away.
-        return key.Fields is not null && _rowKeys.Find(null, key) is { } parts ? [_rowKeys.Delete(parts)] : [];
-    }
-
-    /// <summary>Adds the rows of a message's objects to a list.</summary>
+    /// <summary>Adds the rows of a message to a list.</summary>
+    /// <param name="partition">The partition of the message.</param>
+    /// <param name="message">The message.</param>
+    /// <param name="objects">The objects in its value, unless it is a tombstone.</param>
+    /// <param name="rows">The list.</param>
     public void Read(int partition, TopicMessage message, List<ReadOnlyMemory<byte>> objects, List<RowInput> rows)
     {
-        if (mapping.Metadata && (long)objects.Count * (message.Key?.Length ?? 0) > MessageRows.MaxBytes)
+        if ((mapping.Metadata || mapping.IsKeyed) && (long)objects.Count * (message.Key?.Length ?? 0) > MessageRows.MaxBytes)
         {
             throw TableException.Invalid("Kafka's key is too long to be stored in each of the message's rows. Use shorter keys.");
         }
 
-        MessageKey key = mapping.IsKeyed ? MessageKey.Read(message.Key, _keys) : default;
+        bool usesKey = mapping.HasTombstones || mapping.Key.Contains(SourceMapping.KafkaKey);
+        Origin origin = new(partition, message, usesKey ? MessageKey.Read(message.Key, _keys) : default);
         try
         {
-            foreach (ReadOnlyMemory<byte> json in objects)
-            {
-                JsonElement value = Utf8.IsValid(json.Span) ? JsonElement.Parse(json.Span) : throw new JsonException("It is not UTF-8.");
-                rows.AddRange(Read(new(partition, message, key), value));
-            }
+            rows.AddRange(message.Value is null ? ReadTombstone(origin.Key) : objects.SelectMany(json => Read(
+                origin, Utf8.IsValid(json.Span) ? JsonElement.Parse(json.Span) : throw new JsonException("It is not UTF-8."))));
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException)
         {
-            throw TableException.Invalid($"The payload is not valid JSON: {failure.Message}");
+            throw TableException.Invalid($"The message or its key is not valid JSON: {failure.Message}");
         }
 
         if (rows.Count > TableLimits.BatchRows)
@@ -77,17 +62,45 @@ internal sealed class MessageMapper(TableOutline table, SourceMapping mapping)
             ? TimeText.FromMicroseconds(long.CreateSaturating(Math.Floor(units * unitMicroseconds)))
             : null;
 
+    /// <summary>Some connectors give the rows of a snapshot the time 0.</summary>
+    private static DateTimeOffset? FindTimeOfChange(MessageFields? envelope) =>
+        FindTime(MessageFields.TextOf(envelope?.Find("source.ts_ms")), TimeSpan.MicrosecondsPerMillisecond) is { } time
+        && time > DateTimeOffset.UnixEpoch ? time : null;
+
+    private RowInput[] ReadTombstone(MessageKey key) => mapping switch
+    {
+        { HasTombstones: false } => throw UnexpectedTombstone(),
+        { Delete: SourceMapping.Tombstone } => [Delete(_rowKeys.Read(null, key))],
+
+        // Debezium's tombstone follows a deletion, and matters only if Kafka has compacted that away.
+        _ => key.Fields is not null && _rowKeys.Find(null, key) is { } parts ? [Delete(parts)] : [],
+    };
+
+    /// <summary>If the time is part of an exact table's key, a deletion must convert it as its row did.</summary>
+    private RowInput Delete(string[] parts) => _rowKeys.Delete(
+        table.IsExact && mapping is { TimeField: { } field, UnitMicroseconds: { } unit }
+        && FindTimeColumn(table, field) is { Type: "timestamp" or "timestamptz" } column
+            ? [.. table.PrimaryKey.Zip(parts, (name, part) =>
+                name == column.Name && FindTime(part, unit) is { } time ? TimeText.Format(time) : part)]
+            : parts);
+
     private RowInput[] Read(Origin origin, JsonElement json)
     {
         (JsonElement payload, ConnectSchema? schema) = mapping.Format == SourceMapping.Json ? (json, null) : _values.Unwrap(json);
         if (payload.ValueKind == JsonValueKind.Null)
         {
-            return ReadTombstone(origin.Message);
+            return ReadTombstone(origin.Key);
         }
 
         if (payload.ValueKind != JsonValueKind.Object)
         {
             throw TableException.Invalid("The field payload must be a JSON object, whose keys become columns.");
+        }
+
+        if (mapping.Format != SourceMapping.Json)
+        {
+            JsonElement raw = schema is null ? json : json.GetProperty("payload");
+            UnavailableValues.Refuse(mapping.Format == SourceMapping.Debezium ? ConnectSchema.Get(raw, "after") : raw);
         }
 
         MessageFields whole = new(payload);
@@ -99,14 +112,18 @@ internal sealed class MessageMapper(TableOutline table, SourceMapping mapping)
         (MessageFields? before, MessageFields? after) = ChangeEvent.Read(payload);
         if (after is null)
         {
-            return [_rowKeys.Delete(_rowKeys.Read(before ?? new(), origin.Key))];
+            string[] deleted = _rowKeys.Read(before ?? new(), origin.Key);
+            return _rowKeys.MayBeFiller(deleted, origin.Key)
+                ? throw TableException.Invalid("The deletion may lack its key, for which PostgreSQL then sends 0 or an empty text. "
+                    + "Set the table's REPLICA IDENTITY to FULL, and delete the row with SQL.")
+                : [Delete(deleted)];
         }
 
         // Debezium splits a change of the primary key into two events, but the mapping may have another key.
         string[] parts = _rowKeys.Read(after, origin.Key);
         string[]? former = before is null ? null : _rowKeys.Find(before, origin.Key);
         RowInput row = ToRow(origin, after, whole) with { Types = schema?.FindField("after")?.ColumnTypes };
-        return former is null || former.SequenceEqual(parts) ? [row] : [_rowKeys.Delete(former), row];
+        return former is null || former.SequenceEqual(parts) ? [row] : [Delete(former), row];
     }
 
     /// <summary>A record of the row API has its columns in the field payload.</summary>
@@ -135,7 +152,7 @@ internal sealed class MessageMapper(TableOutline table, SourceMapping mapping)
         {
             if (MessageFields.TextOf(fields.Find(marker)) == value)
             {
-                return _rowKeys.Delete(parts!);
+                return Delete(parts!);
             }
 
             if (table.IsExact && table.Shape.Find(table.Shape.Lookup.Resolve(marker)) is null)
@@ -147,7 +164,7 @@ internal sealed class MessageMapper(TableOutline table, SourceMapping mapping)
         RowInput row = parts is null ? default : _rowKeys.Identify(fields, origin.Key, parts);
         DateTimeOffset? time = mapping.TimeField is { } field ? TakeTime(fields, envelope, field)
             : table.IsExact ? null
-            : FindTime(MessageFields.TextOf(envelope?.Find("source.ts_ms")), TimeSpan.MicrosecondsPerMillisecond) ?? origin.Message.Time;
+            : FindTimeOfChange(envelope) ?? origin.Message.Time;
         if (mapping.Metadata)
         {
             AddMetadata(fields, origin);
@@ -170,12 +187,12 @@ internal sealed class MessageMapper(TableOutline table, SourceMapping mapping)
                 ? $"The message has no time in the field {field}, and a source never invents one. Check the option time."
                 : $"The field {field} must be a time such as 2024-01-18T10:30:00Z, or a number in the unit of the option time, "
                     + $"as in {field}:ms. It must lie in the years 1 to 9999.");
-        string name = fields.Remove(field);
-        Column? column = FindTimeColumn(table, name);
+        fields.Remove(field);
+        Column? column = FindTimeColumn(table, field);
         bool takesTime = column?.Type is "timestamp" or "timestamptz";
         if (column is not null)
         {
-            fields.Add(name, takesTime ? MessageFields.ValueOf(TimeText.Format(time)) : value!.Value);
+            fields.Add(field, takesTime ? MessageFields.ValueOf(TimeText.Format(time)) : value!.Value);
         }
 
         return table.IsExact && (takesTime || table.Shape.Find(FixedColumns.Timestamp.Name) is null) ? null : time;

@@ -70,7 +70,7 @@ internal sealed class MessageRows(TableOutline table, SourceMapping? mapping, bo
     public int FindMessage(long row) => _rows[(int)row].Message;
 
     /// <summary>Rejects the messages of rows that the table has refused.</summary>
-    /// <returns>False if the table has accepted other rows of these messages. They are gone now, so the batch must be filled again.</returns>
+    /// <returns>False if the batch has other rows of these messages. They are gone now, so it must be filled again.</returns>
     public bool TryReject(IReadOnlyList<RowProblem> refused)
     {
         foreach ((long row, string reason) in refused.Where(problem => !_reasons.ContainsKey(FindMessage(problem.Index))))
@@ -104,13 +104,15 @@ internal sealed class MessageRows(TableOutline table, SourceMapping? mapping, bo
 
     private void Read(int partition, TopicMessage message)
     {
-        if (message.Value is null)
+        _objects.Clear();
+        if (message.Value is not null)
         {
-            _found.AddRange(_mapper?.ReadTombstone(message) ?? throw MessageMapper.UnexpectedTombstone());
-            return;
+            MessageFrames.Split(message.Value, _objects);
         }
-
-        MessageFrames.Split(message.Value, _objects);
+        else if (_mapper is null)
+        {
+            throw MessageMapper.UnexpectedTombstone();
+        }
 
         // Binary data behind the prefix can resemble an object.
         if (MessageFrames.HasPrefix(message.Value) && _objects is [var only] && !IsObject(only.Span))

@@ -25,7 +25,7 @@ internal sealed class RowKeys(TableOutline table, SourceMapping mapping)
         bool takesText = fields.Count == 1 && (_isKafkas || (mapping.HasTombstones && (row is null || mapping.Key.Count == 0)));
         string?[] parts = [.. fields.SelectMany(field => field == SourceMapping.KafkaKey && !table.IsExact
             ? key.Fields is { All.Count: > 0 } whole ? key.Names.Select(name => MessageFields.TextOf(whole.Find(name))) : [key.Text]
-            : [(row?.Find(field) ?? key.Fields?.Find(field)) is { } value ? MessageFields.TextOf(value) : takesText ? key.Text : null])];
+            : [(Find(row, field) ?? Find(key.Fields, field)) is { } value ? MessageFields.TextOf(value) : takesText ? key.Text : null])];
         return parts.Contains(null) || (parts is [""] && !table.IsExact) ? null : [.. parts.OfType<string>()];
     }
 
@@ -42,15 +42,15 @@ internal sealed class RowKeys(TableOutline table, SourceMapping mapping)
         {
             if (ListFields(key) is [var only] && ColumnName.Fold(only) == FixedColumns.Id.Name)
             {
-                row.Remove(only);
+                row.Remove(Spell(row, only));
             }
 
             return new(parts is [var single] ? single : JsonSerializer.Serialize(parts, IdOptions), null, default);
         }
 
-        foreach ((string column, string part) in table.PrimaryKey.Zip(parts).Where(pair => _isKafkas || row.Find(pair.First) is null))
+        foreach ((string column, string part) in table.PrimaryKey.Zip(parts).Where(pair => _isKafkas || Find(row, pair.First) is null))
         {
-            row.Remove(column);
+            row.Remove(Spell(row, column));
             row.Add(column, MessageFields.ValueOf(part));
         }
 
@@ -62,6 +62,14 @@ internal sealed class RowKeys(TableOutline table, SourceMapping mapping)
         MessageFields fields = new();
         return Identify(fields, default, parts) with { Payload = table.IsExact ? fields.Encode() : default, IsDeletion = true };
     }
+
+    /// <summary>Whether a row's key may be what PostgreSQL sends for a column outside the replica identity.</summary>
+    public bool MayBeFiller(string[] parts, MessageKey key) => !_isKafkas && key.Fields is { } primary
+        && ListFields(key).Zip(parts).Any(part => part.Second is "0" or "" && Find(primary, part.First) is null);
+
+    private JsonElement? Find(MessageFields? fields, string name) => fields?.Find(Spell(fields, name));
+
+    private string Spell(MessageFields fields, string name) => table.IsExact || mapping.Key.Count == 0 ? fields.Spell(name) : name;
 
     private IReadOnlyList<string> ListFields(MessageKey key) => table.IsExact ? table.PrimaryKey
         : mapping.Key.Count > 0 ? mapping.Key

@@ -65,7 +65,7 @@ public sealed class TableChanges
                 ?? throw NoRow(name);
             RowBatch batch = new(state.Outline, _ids);
             batch.Add(RowMerge.Apply(old, row, isPartial, batch.Names), _core.Time.GetUtcNow());
-            if (batch.Names.Additions > 0
+            if (batch.SettleNames()
                 && await _core.TryRecordSpellingsAsync(state.Id, batch.Names, batch.Kinds.ContainsKey, cancellationToken) is null)
             {
                 throw new TableException(TableError.Conflict, $"The columns of the table {name} have just changed. Try again.");

@@ -25,6 +25,9 @@ public sealed class KeyNames
     private OrderedDictionary<string, (string Name, string? Note)>? _added;
     private Dictionary<string, string>? _addedOwners;
 
+    // The new columns whose own names have been keys.
+    private HashSet<string>? _spelled;
+
     /// <summary>Names the columns of a table that does not exist yet.</summary>
     public KeyNames()
         : this(TableOutline.OfNewTable(new(), [FixedColumns.Id, FixedColumns.Timestamp]))
@@ -36,6 +39,8 @@ public sealed class KeyNames
     /// <summary>The number of spellings that the table does not have yet.</summary>
     internal int Additions => _added?.Count ?? 0;
 
+    internal bool HasCreators => ListCreators().Length > 0;
+
     /// <summary>Has a sentence for each key that has just been given a numbered column.</summary>
     internal IEnumerable<string> Notes => _added?.Values.Select(added => added.Note).OfType<string>() ?? [];
 
@@ -45,6 +50,11 @@ public sealed class KeyNames
     /// <exception cref="TableException">Invalid: the table cannot record further spellings.</exception>
     public string[] Resolve(IReadOnlyList<string> keys, params string[] occupied)
     {
+        if (AreColumns(keys))
+        {
+            return ResolveColumns(keys);
+        }
+
         string[] names = new string[keys.Count];
         HashSet<string> taken = new(occupied);
         bool meet = false;
@@ -65,9 +75,9 @@ public sealed class KeyNames
             {
                 names[index] = Separate(key, name, taken, isRepeated: keys.Take(index).Contains(key));
             }
-            else if (owner is null && key != name && _table.Shape.Find(name) is null && CountAll() < TableLimits.Columns)
+            else if (owner is null && _table.Shape.Find(name) is null)
             {
-                Add(key, name, note: null);
+                NoteCreator(key, name);
             }
         }
 
@@ -95,6 +105,24 @@ public sealed class KeyNames
         }
     }
 
+    /// <summary>Forgets the creators of columns that will not be added, because they have no value or the table is full.</summary>
+    internal void KeepCreators(Func<string, bool> isAdded)
+    {
+        foreach ((string key, string name) in ListCreators().Where(creator => !isAdded(creator.Name)))
+        {
+            _added!.Remove(key);
+            _addedOwners!.Remove(name);
+        }
+    }
+
+    /// <summary>Leaves the columns that the log has already to their own names, which must have created them.</summary>
+    internal void YieldTo(Func<string, bool> isInLog)
+    {
+        string[] earlier = [.. ListCreators().Select(creator => creator.Name).Where(isInLog)];
+        KeepCreators(name => !isInLog(name));
+        Array.ForEach(earlier, name => Add(name, name, note: null));
+    }
+
     /// <summary>Returns the spellings of a later state of the table together with the additions.</summary>
     /// <param name="later">Those spellings.</param>
     /// <param name="isUsed">Says whether a column has been given a value.</param>
@@ -112,7 +140,7 @@ public sealed class KeyNames
     }
 
     private static bool MayShare(string key, string owner, string name) =>
-        Shorten(key) == owner || ColumnName.AreAlike(key, owner) || ColumnName.Fold(key) == name;
+        Shorten(key) == owner || owner == name || ColumnName.AreAlike(key, owner) || ColumnName.Fold(key) == name;
 
     /// <summary>A key can be as long as its row.</summary>
     private static string Shorten(string key) => key.Length <= MaxKeyLength
@@ -122,6 +150,27 @@ public sealed class KeyNames
     private static string Number(string name, int number) => string.Create(CultureInfo.InvariantCulture, $"{name}_{number}");
 
     private int CountAll() => _table.Spellings.Names.Count + Additions;
+
+    private (string Key, string Name)[] ListCreators() =>
+        [.. _added?.Where(added => added.Value.Note is null).Select(added => (added.Key, added.Value.Name)) ?? []];
+
+    private void NoteCreator(string key, string name)
+    {
+        if (key == name)
+        {
+            (_spelled ??= []).Add(name);
+        }
+        else if (CountAll() < TableLimits.Columns)
+        {
+            Add(_spelled?.Contains(name) == true ? name : key, name, note: null);
+        }
+    }
+
+    /// <summary>Recognizes a row that was read from the table: it has both t and t_2, although the key t has the column t_2.</summary>
+    private bool AreColumns(IReadOnlyList<string> keys) => _table.Spellings.Names.Count > 0
+        && keys.Any(key => _table.Spellings.Names.TryGetValue(key, out string? own) && own != key && _table.Shape.Find(key) is not null
+            && !FixedColumns.IsReserved(key) && keys.Contains(own) && FindRecorded(own) is null)
+        && keys.All(key => key == ColumnName.Clean(key) || _table.Shape.Find(ColumnName.Fold(key))?.Name == key);
 
     private string Find(string key) =>
         CountAll() > 0 && FindRecorded(Shorten(key)) is { } name && !IsDeclared(key) ? name : FindByName(key);
@@ -150,24 +199,29 @@ public sealed class KeyNames
     /// <summary>Of the keys that mean one column, the first with the lowest rank keeps it.</summary>
     private int Rank(string key, string name)
     {
-        string second = Number(name, 2);
-
         // Earlier releases numbered the keys in the order of each row, and the table's history follows that order.
-        bool isNumbered = _table.Shape.Find(second) is not null && FindOwner(second) is null;
+        string second = ListNumbered(key, name).First();
+        bool isNumbered = !_table.HasAllSpellings && _table.Shape.Find(second) is not null && FindOwner(second) is null;
         return FindOwner(name) == Shorten(key) ? 0
             : isNumbered || key == _table.Shape.Find(name)?.Name ? 1
             : key == ColumnName.Clean(key) ? 2
             : 3;
     }
 
+    /// <summary>A reserved name has used its first number already.</summary>
+    private IEnumerable<string> ListNumbered(string key, string name)
+    {
+        string stem = _table.Shape.Lookup.Resolve(key);
+        bool isReserved = FixedColumns.IsReserved(stem) && name == Number(stem, 2);
+        return Enumerable.InfiniteSequence(isReserved ? 3 : 2, 1).Select(number => Number(isReserved ? stem : name, number));
+    }
+
     private string Separate(string key, string name, HashSet<string> taken, bool isRepeated)
     {
-        string own = Number(name, 2);
-        for (int number = 3; FindOwner(own) is not null || !taken.Add(own); number++)
-        {
-            own = Number(name, number);
-        }
-
+        // A numbered column without a key belongs to its own name, unless an earlier release or a repeated key has made it.
+        bool adopts = isRepeated || !_table.HasAllSpellings;
+        string own = ListNumbered(key, name).First(numbered => FindOwner(numbered) is null
+            && (adopts || (_table.Shape.Find(numbered) is null && _spelled?.Contains(numbered) != true)) && taken.Add(numbered));
         if (!isRepeated)
         {
             string shown = string.Concat(key.EnumerateRunes().Take(ShownKeyLength));
@@ -188,7 +242,7 @@ public sealed class KeyNames
         if (CountAll() >= MaxSpellings)
         {
             throw TableException.Invalid($"The table has {MaxSpellings} keys that differ from the names of their columns, and cannot "
-                + "tell further ones apart. Use only lowercase letters, digits and underscores in keys.");
+                + "distinguish further ones. Use only lowercase letters, digits and underscores in keys.");
         }
 
         (_added ??= [])[key] = (name, note);

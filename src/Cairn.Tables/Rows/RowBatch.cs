@@ -30,7 +30,6 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
 
     public Dictionary<string, ValueKinds> Kinds { get; } = [];
 
-    /// <summary>The owner must commit its additions before it stores the lines.</summary>
     public KeyNames Names { get; init; } = new(table);
 
     /// <inheritdoc cref="PayloadKeys.Declared"/>
@@ -99,6 +98,17 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
             _keys?.Undo(additions);
             throw;
         }
+    }
+
+    /// <summary>Ends the batch. If this returns true, the additions of its names must be committed before its lines are stored.</summary>
+    public bool SettleNames()
+    {
+        if (Names.Additions > 0)
+        {
+            Names.KeepCreators(NewColumns.Concat(Declared.Select(column => column.Name)).ToHashSet().Contains);
+        }
+
+        return Names.Additions > 0;
     }
 
     /// <summary>Checks a row for an exact table, without adding it.</summary>

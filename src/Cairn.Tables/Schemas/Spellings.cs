@@ -3,7 +3,7 @@ using System.Text;
 namespace Cairn.Tables.Schemas;
 
 /// <summary>The keys of payloads to which a table has given a column with another name, such as T and t_2.</summary>
-/// <remarks>Invariant: no two keys have the same column, and only a restore of the table removes or changes an entry.</remarks>
+/// <remarks>Invariant: no two keys have the same column, and only a restore changes the column of a key.</remarks>
 internal sealed class Spellings
 {
     private Spellings(string json, Dictionary<string, string> names) => (Json, Names) = (json, names);
@@ -21,6 +21,13 @@ internal sealed class Spellings
 
     public static Spellings Decode(string? json, string what) =>
         json is null ? None : new(json, JsonText.Decode<Dictionary<string, string>>(Encoding.UTF8.GetBytes(json), what));
+
+    /// <summary>Forgets the keys that created these columns. A key with a numbered column would fall back to that of another.</summary>
+    public Spellings WithoutCreators(IReadOnlySet<string> columns)
+    {
+        Dictionary<string, string> kept = new(Names.Where(pair => !columns.Contains(pair.Value) || ColumnName.Clean(pair.Key) != pair.Value));
+        return kept.Count == Names.Count ? this : new(JsonText.EncodeText(kept), kept);
+    }
 
     /// <summary>Returns the same object if it has all of these keys.</summary>
     public Spellings With(IEnumerable<KeyValuePair<string, string>> added)

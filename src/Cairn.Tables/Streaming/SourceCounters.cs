@@ -17,6 +17,6 @@ internal sealed class SourceCounters
 
     public void CountError() => Interlocked.Increment(ref _errors);
 
-    public SourceMetrics ToMetrics(string name, SourceState state, long? lag) =>
-        new(name, state, lag, Volatile.Read(ref _rows), Volatile.Read(ref _rejected), Volatile.Read(ref _errors), Volatile.Read(ref _misfits));
+    public SourceMetrics ToMetrics(string name, SourceState state, long? lag) => new(
+        name, state, lag, Volatile.Read(ref _rows), Volatile.Read(ref _rejected), Volatile.Read(ref _errors), Volatile.Read(ref _misfits));
 }

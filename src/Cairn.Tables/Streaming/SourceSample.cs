@@ -94,7 +94,7 @@ internal sealed class SourceSample(SourceParts parts, List<(int Partition, Topic
     /// <summary>Makes in memory the change that the writer would commit before these rows.</summary>
     private TableOutline Extend(TableOutline table, RowBatch batch)
     {
-        if (batch.Names.Additions > 0)
+        if (batch.SettleNames())
         {
             return table with { Spellings = batch.Names.MergeInto(table.Spellings, batch.Kinds.ContainsKey)! };
         }

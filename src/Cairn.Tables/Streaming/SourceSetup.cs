@@ -15,6 +15,8 @@ namespace Cairn.Tables.Streaming;
 /// </remarks>
 internal sealed partial class SourceSetup(SourceParts parts)
 {
+    private const string Redo = "The source is reading already. To start over, remove it, and add it with a new table after a --dry-run.";
+
     public async Task<SourceReceipt> PutAsync(SourceRequest request, CancellationToken cancellationToken)
     {
         CheckName(request.Name); // (1)
@@ -57,7 +59,9 @@ internal sealed partial class SourceSetup(SourceParts parts)
 
         return request.IsDryRun
             ? trial
-            : new(await StoreAsync(request, source, former, topic.Id, offsets, cancellationToken), trial.Warnings);
+            : new(
+                await StoreAsync(request, source, former, topic.Id, offsets, cancellationToken),
+                trial.Warnings.Count == 0 ? [] : [.. trial.Warnings, Redo]);
     }
 
     /// <summary>A request that only replaces a password must not change what the source stores.</summary>
@@ -79,9 +83,8 @@ internal sealed partial class SourceSetup(SourceParts parts)
         TableOutline table = found?.Outline ?? TableOutline.OfNewTable(ChooseSettings(source), [FixedColumns.Id, FixedColumns.Timestamp]);
         if (!table.IsExact)
         {
-            IReadOnlyList<Column> columns = found is not null && await parts.LanesOf(source).ReadColumnsAsync(cancellationToken) is [_, ..] all
-                ? all
-                : table.Shape.Columns;
+            IReadOnlyList<Column> stored = found is null ? [] : await parts.LanesOf(source).ReadColumnsAsync(cancellationToken);
+            IReadOnlyList<Column> columns = stored.Count > 0 ? stored : table.Shape.Columns;
             table = table with { Shape = new(SchemaPlan.Declare(columns, columns.Max(column => column.Id), ListMetadata(source))) };
         }
 

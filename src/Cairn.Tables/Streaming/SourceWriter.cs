@@ -28,9 +28,11 @@ internal sealed class SourceWriter(SourceParts parts, SourceDefinition source, S
     private readonly Lock _gate = new();
     private readonly List<(LogEntry Entry, long SizeBytes)> _unflushed = [];
 
-    /// <summary>Returns those of the columns in the messages' schemas for which the table and the node have room.</summary>
+    /// <summary>Returns those of the columns in the messages' schemas that the table can add under their own names.</summary>
     public static ColumnDeclaration[] ChooseDeclared(SourceParts parts, TableOutline table, RowBatch batch) =>
-        [.. batch.Declared.Take((int)Math.Min(table.Settings.MaxAutoColumns, parts.Writes.MaxColumns - 1) - table.ColumnCount)];
+        [.. batch.Declared
+            .Where(column => table.Shape.Lookup.Resolve(column.Name) == column.Name)
+            .Take((int)Math.Min(table.Settings.MaxAutoColumns, parts.Writes.MaxColumns - 1) - table.ColumnCount)];
 
     /// <summary>Waits until at most this much of what it has written is in the log, which every query reads.</summary>
     public async Task WaitForFlushAsync(long maxBytes, CancellationToken cancellationToken)
@@ -194,7 +196,7 @@ internal sealed class SourceWriter(SourceParts parts, SourceDefinition source, S
     /// <returns>False if it lacks nothing.</returns>
     private async Task<bool> TryExtendAsync(TableOutline table, RowBatch batch, CancellationToken cancellationToken)
     {
-        if (batch.Names.Additions > 0)
+        if (batch.SettleNames())
         {
             await parts.Core.TryRecordSpellingsAsync(table.Id, batch.Names, batch.Kinds.ContainsKey, cancellationToken);
             return true;

@@ -40,7 +40,7 @@ public sealed class LoadPreview
     internal void Add(RowBatch piece)
     {
         Columns = SchemaPlan.Extend(Columns, Columns[^1].Id, [LogObject.Hold("", piece, 0)], () => new());
-        _spellings = piece.Names.MergeInto(_spellings, piece.Kinds.ContainsKey)!;
+        _spellings = piece.SettleNames() ? piece.Names.MergeInto(_spellings, piece.Kinds.ContainsKey)! : _spellings;
         foreach (ReadOnlyMemory<byte> line in GzipLines.Split(piece.Lines).Take(ShownRows - _shown.Count))
         {
             _shown.Add(JsonElement.Parse(line.Span).EnumerateObject().ToDictionary(cell => cell.Name, Show));

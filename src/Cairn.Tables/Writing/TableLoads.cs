@@ -91,7 +91,7 @@ public sealed class TableLoads
         async Task PassOnAsync(RowBatch piece)
         {
             LogObject[] full = [LogObject.Hold(_core.Parts.NewId(), piece, planned.Metadata.SchemaId)];
-            TableState named = piece.Names.Additions == 0
+            TableState named = !piece.SettleNames()
                 ? state
                 : await _core.TryRecordSpellingsAsync(state.Id, piece.Names, piece.Kinds.ContainsKey, cancellationToken)
                     ?? throw Changed(table);
@@ -224,6 +224,12 @@ public sealed class TableLoads
         if (state.Outline.IsExact)
         {
             return state;
+        }
+
+        if (state.Settings.AutoColumns is { } limit)
+        {
+            RowShape shape = state.Outline.Shape;
+            declared = [.. declared.Where(column => shape.Find(shape.Lookup.Resolve(column.Name)) is null).Take(limit - shape.Columns.Count)];
         }
 
         state = await _core.DeclareColumnsAsync(state, declared, cancellationToken);

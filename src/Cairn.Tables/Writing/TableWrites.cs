@@ -15,6 +15,8 @@ public sealed class TableWrites
     private const int BatchBytes = 128 << 20;
     private const int OpenLanes = 10_000;
     private const int LaneBytes = 1024;
+    private const int NewColumnsBytes = 2 << 20;
+    private const int NameBytes = 128;
 
     // The first attempt may use an outdated table, a migration changes a table several times in a row, and so do new keys.
     private const int MaxAttempts = 8;
@@ -37,6 +39,7 @@ public sealed class TableWrites
     // It does not shrink with the memory: each lane that is opened again adds an entry to the metadata of its table.
     private readonly LruCache<Lane> _lanes = new(OpenLanes * LaneBytes);
     private readonly LruCache<SerialQueue> _serials = new(OpenLanes * LaneBytes);
+    private readonly LruCache<HashSet<string>> _newColumns = new(NewColumnsBytes);
     private readonly LruCache<Tuple<long, Task<TableOutline>>> _tables;
     private long _waitingBytes;
 
@@ -205,7 +208,7 @@ public sealed class TableWrites
                 + "Use fewer columns, or give the node more memory.");
         }
 
-        if (batch.Names.Additions > 0)
+        if (batch.SettleNames())
         {
             bool isRecorded =
                 await _core.TryRecordSpellingsAsync(table.Id, batch.Names, batch.Kinds.ContainsKey, cancellationToken) is not null;
@@ -213,7 +216,7 @@ public sealed class TableWrites
             return false;
         }
 
-        if (batch.NewColumns.Count > 0 && table.Settings.WarnOfColumns(width) is { } warning)
+        if (batch.NewColumns.Count > 0 && table.Settings.WarnOfColumns(EstimateWidth(table, batch)) is { } warning)
         {
             notes.Add(warning);
         }
@@ -244,6 +247,19 @@ public sealed class TableWrites
         bool isCurrent = filled.Receipt.Refused.Count == 0
             || filled.Batch.Fits(await _core.Roots.ReadOutlineAsync(table.Id, cancellationToken));
         return isCurrent ? filled : null;
+    }
+
+    /// <summary>Also counts the columns that this node's earlier rows will add. Reading the log for that would slow every write.</summary>
+    private int EstimateWidth(TableOutline table, RowBatch batch)
+    {
+        string key = $"{table.Id} {table.SchemaId}";
+        int free = table.Settings.MaxAutoColumns - table.ColumnCount;
+        lock (_gate)
+        {
+            HashSet<string> added = _newColumns.Find(key) ?? [];
+            added.UnionWith(batch.NewColumns.Take(free - added.Count));
+            return table.ColumnCount + _newColumns.Put(key, added, LaneBytes + (added.Count * NameBytes)).Count;
+        }
     }
 
     private SerialRequest NewNumbering(TableOutline table, IReadOnlyList<RowInput> rows) =>

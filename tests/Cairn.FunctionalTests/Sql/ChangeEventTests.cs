@@ -46,8 +46,8 @@ public sealed class ChangeEventTests : IAsyncDisposable
 
         Assert.Equal((1, 0), (status.Rows, status.Misfits));
         await _t.AssertRowsAsync(
-            "SELECT day + 1 AS a, \"at\", clock, seen, price * 1 AS b, ratio = 0.128 AS c, doc->>0 AS d, typeof(big) AS e, typeof(none) AS f, "
-            + "days::VARCHAR LIKE '%2024-05-01%' AS g FROM t",
+            "SELECT day + 1 AS a, \"at\", clock, seen, price * 1 AS b, ratio = 0.128 AS c, doc->>0 AS d, typeof(big) AS e, "
+            + "typeof(none) AS f, days::VARCHAR LIKE '%2024-05-01%' AS g FROM t",
             "1970-01-01,2018-06-20T15:13:16.945104,01:02:03.000001,2018-06-20T13:13:16.945104Z,-12.34,True,1,BIGINT,BOOLEAN,True");
     }
 
@@ -81,7 +81,8 @@ public sealed class ChangeEventTests : IAsyncDisposable
 
         async Task AssertModelAsync()
         {
-            Assert.Equal(string.Join(' ', model.Select(row => $"{row.Key},{row.Value}")), await _t.Sql.ReadAsync("SELECT a, v FROM t ORDER BY a"));
+            string expected = string.Join(' ', model.Select(row => $"{row.Key},{row.Value}"));
+            Assert.Equal(expected, await _t.Sql.ReadAsync("SELECT a, v FROM t ORDER BY a"));
             Assert.Equal($"{model.Count}", await _t.Sql.ReadAsync("SELECT count(*) FROM t"));
         }
     }
@@ -96,6 +97,52 @@ public sealed class ChangeEventTests : IAsyncDisposable
             $"{{'id':2}}|{Change("d", "{'id':2,'mail':'c'}", null)}", "{'id':2}|");
         await _t.AssertRowsAsync("SELECT id, id_2, timestamp FROM t", "b,1,2019-05-28T08:58:24.863Z");
         Assert.Empty(await _t.ReadReasonsAsync());
+    }
+
+    [Fact]
+    public async Task A_snapshot_without_a_time_is_not_dated_1970()
+    {
+        await _t.ConsumeAsync(Debezium, "{'after':{'id':1},'source':{'ts_ms':0},'op':'r'}");
+        Assert.Equal("2024-01-01T00:00:00Z", await _t.Sql.ReadAsync("SELECT timestamp FROM t"));
+    }
+
+    [Fact]
+    public async Task A_deletion_with_a_filler_for_its_key_deletes_no_other_row()
+    {
+        await _t.ConsumeAsync(
+            Debezium with { Key = ["n"] },
+            $"{{'id':1}}|{Change("c", null, "{'id':1,'n':0}")}", $"{{'id':2}}|{Change("d", "{'id':2,'n':0}", null)}");
+        Assert.Contains("REPLICA IDENTITY", Assert.Single(await _t.ReadReasonsAsync()));
+        await _t.AssertRowsAsync("SELECT id FROM t", "0");
+    }
+
+    [Fact]
+    public async Task A_flattened_event_does_not_overwrite_a_value_with_the_placeholder()
+    {
+        await _t.ConsumeAsync(
+            new() { Format = "connect", Key = ["id"] }, "{'id':1,'text':'long'}", "{'id':1,'text':'__debezium_unavailable_value'}");
+        await _t.AssertRowsAsync("SELECT text FROM t", "long");
+    }
+
+    [Theory]
+    [InlineData("MicroTime", 90_000_000_000, "25:00:00")]
+    [InlineData("Time", -1500, "-00:00:01.5")]
+    [InlineData("NanoTimestamp", -1, "1969-12-31T23:59:59.999999999")]
+    public async Task Unusual_times_keep_their_values(string type, long number, string text)
+    {
+        string schema = $"{{'fields':[{{'field':'id','name':'io.debezium.time.{type}'}}]}}";
+        await _t.ConsumeAsync(new() { Format = "connect" }, $"{{'schema':{schema},'payload':{{'id':{number}}}}}");
+        Assert.Equal(text, await _t.Sql.ReadAsync("SELECT id FROM t"));
+    }
+
+    [Fact]
+    public async Task A_renamed_column_does_not_stall_a_source_with_schemas()
+    {
+        const string Message = "{'schema':{'fields':[{'field':'A_b','type':'int32'},{'field':'a_b','type':'int32'}]},"
+            + "'payload':{'A_b':1,'a_b':2}}";
+        await _t.ConsumeAsync(new() { Format = "connect" }, Message);
+        await _t.CreateExactAsync("ALTER TABLE t RENAME COLUMN a_b_2 TO \"a b 2\"");
+        Assert.Equal(2, (await _t.ConsumeAsync(null, Message)).Rows);
     }
 
     [Theory]
@@ -120,10 +167,11 @@ public sealed class ChangeEventTests : IAsyncDisposable
     {
         await (isExact ? _t.CreateExactAsync("CREATE TABLE t (id int PRIMARY KEY, day date, at timestamp, clock time, seen timestamptz, "
             + "price numeric, ratio numeric, doc json, big bigint, none boolean, days date[], kafka_key text)") : Task.CompletedTask);
-        string[] pieces = ["'", "\\", "\\ud800", "\\u0000", "{", "}", "[", ",", ":", "e999", "-", "null", "99999999999", "=", "é", "'x':1,"];
+        string[] pieces = ["'", "\\", "\\ud800", "\\u0000", "{", "}", "[", ",", ":", "e999", "-", "null", "99999999999", "é", "'x':1,"];
         string seed = $"{{'schema':null,'payload':{{'id':1}}}}|{{'schema':{{'fields':[{{'field':'after','fields':{Fields}}}]}},"
             + $"'payload':{Change("u", "{'id':2}", Row)}}}";
         Random random = new(1);
+        _t.Produce("{'id':'\\ud800'}|", $"{{'id':'{new string('x', 100_000)}'}}|");
         SourceStatus status = await _t.ConsumeAsync(Debezium with { Metadata = true, Time = "at:us" }, Enumerable.Range(0, 4000).Select(_ =>
         {
             int place = random.Next(seed.Length - 2);

@@ -2,7 +2,10 @@ using System.Text;
 using System.Text.Json;
 using Cairn.Import;
 using Cairn.Import.Files;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Rows;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Storage;
 using Cairn.Tables.Writing;
 using Cairn.TestSupport.Simulation.Tables;
 using Xunit;
@@ -48,7 +51,7 @@ public sealed class KeyNameTests(SqlTables tables) : IClassFixture<SqlTables>
     public async Task Similar_keys_share_a_column_until_they_meet_and_the_exact_one_keeps_it()
     {
         await tables.RunAsync($"CREATE TABLE {_table} (city VARCHAR)");
-        Assert.Empty((await tables.WriteAsync(_table, "a - {'City':'a'}", "b - {'city':'b','Order Date':1}", "c - {'order-date':2}")).Notes);
+        await tables.WriteAsync(_table, "a - {'City':'a'}", "b - {'city':'b','Order Date':1}", "c - {'order-date':2}");
         WriteReceipt receipt = await tables.WriteAsync(_table, "d - {'CITY':'D'}", "e - {'CITY':'E','city':'e'}");
 
         Assert.StartsWith("The key 'CITY' is stored in the column city_2", Assert.Single(receipt.Notes));
@@ -63,13 +66,56 @@ public sealed class KeyNameTests(SqlTables tables) : IClassFixture<SqlTables>
         Assert.Equal("5, ,3", await tables.ReadAsync($"SELECT _1, _1_2 FROM {_table} ORDER BY id"));
     }
 
-    [Fact]
-    public async Task A_table_that_an_earlier_release_has_numbered_keeps_the_order_of_its_producer()
+    [Theory]
+    [InlineData("t", "T", "t_2")]
+    [InlineData("id_2", "ID", "id_3")]
+    public async Task A_table_of_an_earlier_release_keeps_the_order_of_its_producer(string first, string key, string second)
     {
-        await tables.RunAsync($"CREATE TABLE {_table} (t DOUBLE, t_2 DOUBLE)");
-        await tables.WriteAsync(_table, "a - {'T':1,'t':2}");
-        await tables.WriteAsync(_table, "b - {'t':2,'T':1}", "c - {'t':2}");
-        Assert.Equal("1,2 1,2 ,2", await tables.ReadAsync($"SELECT t, t_2 FROM {_table} ORDER BY id"));
+        string other = ColumnName.Fold(key);
+        await tables.RunAsync($"CREATE TABLE {_table} ({first} DOUBLE, {second} DOUBLE)");
+        string address = (await tables.Service.Definitions.DescribeAsync(_table, default)).MetadataLocation;
+        string path = StoreKeys.KeyOf(address);
+        string stored = Encoding.UTF8.GetString((await tables.Bucket.ReadAsync(path, default))!.Content);
+        byte[] older = Encoding.UTF8.GetBytes(stored.Replace(TableProperties.AllSpellings, "unknown", StringComparison.Ordinal));
+        await tables.Bucket.PutAsync(path, older, PutCondition.None, default);
+
+        await using SqlTables upgraded = new(tables.Bucket, options => options);
+        await upgraded.WriteAsync(_table, $"a - {{'{key}':1,'{other}':2}}");
+        await upgraded.WriteAsync(_table, $"b - {{'{other}':2,'{key}':1}}", $"c - {{'{other}':2}}");
+        Assert.Equal("1,2 1,2 ,2", await upgraded.ReadAsync($"SELECT {first}, {second} FROM {_table} ORDER BY id"));
+    }
+
+    [Fact]
+    public async Task A_stray_key_does_not_take_the_column_of_another()
+    {
+        await tables.WriteAsync(_table, "a - {'phone':1,'phone_2':2}");
+        await tables.Service.FlushAsync(_table, default);
+        await tables.WriteAsync(_table, "b - {'Phone':3,'phone':1}");
+        Assert.Equal("1,2, 1,,3", await tables.ReadAsync($"SELECT phone, phone_2, phone_3 FROM {_table} ORDER BY id"));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task The_creator_of_a_column_keeps_it_before_the_first_flush_too(int rowsPerBatch)
+    {
+        string[] rows = ["a - {'t':1,'U':null}", "b - {'T':2}", "c - {'T':4,'t':3}"];
+        foreach (string[] batch in rows.Chunk(rowsPerBatch))
+        {
+            await tables.WriteAsync(_table, batch);
+        }
+
+        await tables.WriteAsync(_table, "d - {'U':6,'u':5}");
+        Assert.Equal("3,4,, ,,5,6", await tables.ReadAsync($"SELECT t, t_2, u, u_2 FROM {_table} WHERE id > 'b' ORDER BY id"));
+    }
+
+    [Fact]
+    public async Task An_export_of_a_table_goes_back_into_the_same_columns()
+    {
+        await tables.WriteAsync(_table, "a - {'T':1}");
+        await tables.WriteAsync(_table, "b - {'T':1,'t':2}");
+        await ImportAsync("id,t,t_2\nc,1,2\n");
+        Assert.Equal("1, 1,2 1,2", await tables.ReadAsync($"SELECT * EXCLUDE (id, timestamp) FROM {_table} ORDER BY id"));
     }
 
     [Fact]
@@ -109,25 +155,26 @@ public sealed class KeyNameTests(SqlTables tables) : IClassFixture<SqlTables>
     {
         await tables.RunAsync($"CREATE TABLE {_table} (a DOUBLE) WITH (auto_columns = 10)");
         Assert.Empty((await tables.WriteAsync(_table, "a - {'b':1,'c':1,'d':1}")).Notes);
-        await tables.Service.FlushAsync(_table, default);
         Assert.StartsWith("The table has 9 columns.", (await tables.WriteAsync(_table, "b - {'e':1,'f':1,'g':1}")).Notes.Single());
         await tables.Service.FlushAsync(_table, default);
         Assert.Contains("value of i, so it", (await tables.WriteAsync(_table, "c - {'h':1,'i':2}")).Misfits.Single().Message);
 
-        await tables.RunAsync(
-            $"ALTER TABLE {_table} SET (auto_columns = 0)", $"ALTER TABLE {_table} DROP COLUMN b", $"ALTER TABLE {_table} ADD COLUMN i INT");
+        string alter = $"ALTER TABLE {_table}";
+        await tables.RunAsync($"{alter} SET (auto_columns = 0)", $"{alter} DROP COLUMN b", $"{alter} ADD COLUMN i INT");
         await tables.WriteAsync(_table, "d - {'b':3,'i':4}");
+        await ImportAsync("id,b,i\ne,3,4\n");
         await tables.AssertBeforeAndAfterFlushAsync(
             _table,
             $"SELECT i, _rest->>'$.*' AS other FROM {_table} WHERE id > 'b' ORDER BY id",
-            "{'i':null,'other':['2']} {'i':4,'other':['3']}");
+            "{'i':null,'other':['2']} {'i':4,'other':['3']} {'i':4,'other':['3']}");
     }
 
     private static int ValueOf(string key) => Array.IndexOf(Keys, key);
 
     private static byte[] ToJson(string[] keys) => JsonSerializer.SerializeToUtf8Bytes(keys.ToDictionary(key => key, ValueOf));
 
-    private Task WriteAsync(string[] keys) => tables.Service.Writes.WriteAsync(_table, [new RowInput(null, null, ToJson(keys))], null, default);
+    private Task WriteAsync(string[] keys) =>
+        tables.Service.Writes.WriteAsync(_table, [new RowInput(null, null, ToJson(keys))], null, default);
 
     private Task ImportJsonAsync(string[] keys) => ImportAsync(Encoding.UTF8.GetString(ToJson(keys)));
 

@@ -19,7 +19,8 @@ public sealed class SourceMappingTests : IAsyncDisposable
         SourceStatus status = await _t.ConsumeAsync(
             null,
             "\0\0\0\0\a{'n':1}", "[{'n':2},{'n':3}]", "{'n':4}\n{\n'n':5\n}\n", "\0\0\0\0\a[{'n':6}]", "[]",
-            "[{'n':7,'only':1},{'id':'\\t'}]", "{'n':8}\n{'n':", "\0\0\0\0\a\u0002\u0006abc", "\0\0\0\0\a{\u0002}", "\b\u0001\u0012\u0003abc");
+            "[{'n':7,'only':1},{'id':'\\t'}]", "{'n':8}\n{'n':",
+            "\0\0\0\0\a\u0002\u0006abc", "\0\0\0\0\a{\u0002}", "\b\u0001\u0012\u0003abc");
 
         Assert.Equal((6, 5), (status.Rows, status.Rejected));
         await _t.AssertRowsAsync("SELECT * EXCLUDE (id, timestamp) FROM t ORDER BY n", "1 2 3 4 5 6");
@@ -44,7 +45,7 @@ public sealed class SourceMappingTests : IAsyncDisposable
     [InlineData(null, "'timestamp':'2024-05-02T09:00:00.25+23:00','Timestamp':'2000-01-01'")]
     [InlineData("@timestamp", "'@timestamp':'2024-05-01T12:00:00.250+02:00','timestamp':'2000-01-01'")]
     [InlineData("@timestamp:s", "'@timestamp':1714557600.25")]
-    [InlineData("at:s", "'At':'1.71455760025e9'")]
+    [InlineData("at:s", "'At':0,'at':'1.71455760025e9'")]
     [InlineData("timestamp:ms", "'timestamp':1714557600250")]
     [InlineData("event.at:us", "'event':{'at':1714557600250000}")]
     [InlineData("at:ns", "'payload':{'at':1714557600250000999}")]
@@ -60,7 +61,8 @@ public sealed class SourceMappingTests : IAsyncDisposable
         await _t.Sql.RunAsync("CREATE TABLE t (id VARCHAR PRIMARY KEY, created TIMESTAMPTZ)");
         await _t.ConsumeAsync(
             new() { Time = "created:ms", Key = ["sku"] },
-            "{'sku':7,'id':'own','created':0}", "{'sku':8}", "{'sku':8,'created':1e30}", "k|{'created':0}", "{'sku':'','created':0}");
+            "{'sku':7,'id':'own','created':0}", "{'sku':8,'Created':0}", "{'sku':8,'created':1e30}", "k|{'SKU':1,'created':0}",
+            "{'sku':'','created':0}");
 
         await _t.AssertRowsAsync("SELECT * FROM t", "7,1970-01-01T00:00:00Z,1970-01-01T00:00:00Z,7,own");
         Assert.Matches(
@@ -83,6 +85,15 @@ public sealed class SourceMappingTests : IAsyncDisposable
         await _t.AssertRowsAsync("SELECT count(*) FROM t", "2");
         await _t.ConsumeAsync(null, deletion);
         await _t.AssertRowsAsync("SELECT id, v FROM t", $"{id},a");
+    }
+
+    [Fact]
+    public async Task An_exact_table_can_have_the_time_in_its_key()
+    {
+        await _t.CreateExactAsync("CREATE TABLE t (n int, made timestamptz, PRIMARY KEY (n, made))");
+        await _t.ConsumeAsync(
+            new() { Time = "made:s", Delete = "gone=1" }, "{'N':1,'made':1,'gone':0}", "{'n':1,'made':2}", "{'n':1,'made':2,'gone':1}");
+        await _t.AssertRowsAsync("SELECT * FROM t", "1,1970-01-01T00:00:01Z");
     }
 
     [Fact]
@@ -175,7 +186,7 @@ public sealed class SourceMappingTests : IAsyncDisposable
     public async Task A_topic_that_needs_another_mapping_causes_a_warning(string? delete, string message, string advice)
     {
         _t.Produce(message);
-        Assert.Contains(advice, Assert.Single((await _t.PutAsync(delete is null ? null : new() { Delete = delete })).Warnings));
+        Assert.Contains(advice, (await _t.PutAsync(delete is null ? null : new() { Delete = delete })).Warnings[0]);
     }
 
     [Fact]

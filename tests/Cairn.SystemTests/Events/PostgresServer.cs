@@ -17,7 +17,7 @@ internal static class PostgresServer
         await File.WriteAllTextAsync(folder.Combine("password"), password, TestContext.Current.CancellationToken);
         File.SetUnixFileMode(folder.Combine("password"), (UnixFileMode)0b110_100_100);
         await setpriv.CallAsync(
-            [.. user, $"{programs}/initdb", "-D", "rows", "-U", "me", "--pwfile=password", "-A", "scram-sha-256", "-E", "UTF8", "--no-sync"]);
+            [.. user, $"{programs}/initdb", "-D", "rows", "-U", "me", "--pwfile=password", "-A", "scram-sha-256", "-EUTF8", "--no-sync"]);
         BrokerProcess postgres = new(
             setpriv,
             "ready to accept connections",

@@ -44,7 +44,8 @@ internal static class DebeziumEvents
         {"type":"struct","fields":[
         {"type":"struct","fields":[{{RowFields}}],"optional":true,"name":"shop.public.orders.Value","field":"before"},
         {"type":"struct","fields":[{{RowFields}}],"optional":true,"name":"shop.public.orders.Value","field":"after"},
-        {"type":"struct","fields":[{"type":"string","optional":false,"field":"connector"},{"type":"int64","optional":false,"field":"ts_ms"}],
+        {"type":"struct","fields":[{"type":"string","optional":false,"field":"connector"},
+        {"type":"int64","optional":false,"field":"ts_ms"}],
         "optional":false,"name":"io.debezium.connector.postgresql.Source","field":"source"},
         {"type":"string","optional":false,"field":"op"},{"type":"int64","optional":true,"field":"ts_ms"}],
         "optional":false,"name":"shop.public.orders.Envelope"}
@@ -61,6 +62,7 @@ internal static class DebeziumEvents
         {
             // With the default replica identity, the other columns are null, or zero if they cannot be.
             JsonObject before = KeyOf(old);
+            Array.ForEach(["price", "day", "made", "seen", "note", "paid"], column => before[column] = null);
             before["big"] = 0;
             yield return $"{Wrap(KeySchema, KeyOf(old))}\t{Wrap(ValueSchema, ToEvent("d", before, null))}";
             yield return $"{Wrap(KeySchema, KeyOf(old))}\t";
@@ -81,7 +83,7 @@ internal static class DebeziumEvents
     {
         long now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         JsonObject source = new() { ["connector"] = "postgresql", ["ts_ms"] = now };
-        return new() { ["before"] = before, ["after"] = after, ["source"] = source, ["op"] = op, ["ts_ms"] = now };
+        return new() { ["before"] = before, ["after"] = after, ["source"] = source, ["op"] = op, ["ts_ms"] = now, ["transaction"] = null };
     }
 
     private static string Wrap(string schema, JsonNode payload) =>

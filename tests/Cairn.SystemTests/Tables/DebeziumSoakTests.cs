@@ -27,14 +27,16 @@ public sealed class DebeziumSoakTests : IDisposable
     {
         await using MockTopic topic = new(partitions: 4);
         await using BrokerProcess postgres = await PostgresServer.StartAsync(_folder, _postgresPort, Password);
-        Dictionary<string, string> settings = new(_client.NodeEnvironment) { ["CAIRN_TABLES_POSTGRES_ADDRESS"] = $"127.0.0.1:{_cairnPort}" };
+        Dictionary<string, string> settings = _client.NodeEnvironment;
+        settings["CAIRN_TABLES_POSTGRES_ADDRESS"] = $"127.0.0.1:{_cairnPort}";
         await using ProcessNode node = await ProcessNode.StartNewAsync(new() { Environment = settings });
         await Eventually.HoldsAsync(_client.IsHealthyAsync);
         await AskPostgresAsync(DebeziumEvents.Setup);
         await AskCairnAsync(node, "SET cairn.postgres_semantics = on", $"CREATE TABLE exact ({DebeziumEvents.Columns})");
         foreach (string table in Tables)
         {
-            await _client.AddSourceAsync(node, table, new { table, topic = MockTopic.Name, brokers = topic.Kafka.Address, format = "debezium" });
+            await _client.AddSourceAsync(
+                node, table, new { table, topic = MockTopic.Name, brokers = topic.Kafka.Address, format = "debezium" });
         }
 
         (int messages, int killsWithLag) = (0, 0);
@@ -96,7 +98,8 @@ public sealed class DebeziumSoakTests : IDisposable
             };
         }));
 
-    private async Task<long> CountRowsAsync() => (await _client.GetAsync("sources"))["sources"]!.AsArray().Sum(source => (long)source!["rows"]!);
+    private async Task<long> CountRowsAsync() =>
+        (await _client.GetAsync("sources"))["sources"]!.AsArray().Sum(source => (long)source!["rows"]!);
 
     private async Task CompareAsync(ProcessNode node, int messages)
     {

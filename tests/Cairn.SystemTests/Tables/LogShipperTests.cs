@@ -30,8 +30,8 @@ public sealed class LogShipperTests
         using TableClient client = new(FreePorts.Pick());
         await using ProcessNode node = await ProcessNode.StartNewAsync(new() { Environment = client.NodeEnvironment });
         await Eventually.HoldsAsync(client.IsHealthyAsync);
-        Dictionary<string, string> credentials = new() { ["AWS_ACCESS_KEY_ID"] = node.AccessKey, ["AWS_SECRET_ACCESS_KEY"] = node.SecretKey };
-        await new ForeignProgram(CairnExecutable.FilePath, folder.Location, credentials).CallAsync(
+        Dictionary<string, string> keys = new() { ["AWS_ACCESS_KEY_ID"] = node.AccessKey, ["AWS_SECRET_ACCESS_KEY"] = node.SecretKey };
+        await new ForeignProgram(CairnExecutable.FilePath, folder.Location, keys).CallAsync(
             [.. Find(manual, "(?<=cairn )sql source add syslog .*", kafka.Address).Split(' '), "--endpoint", client.Address]);
         await Eventually.HoldsAsync(async () => (long)(await client.GetAsync("sources/syslog"))["rows"]! == 2);
 
@@ -54,8 +54,8 @@ public sealed class LogShipperTests
             {recipe}
             """);
         ForeignProgram shell = new("/bin/sh", folder.Location, new Dictionary<string, string> { ["LD_LIBRARY_PATH"] = libraries });
-        string command = $"echo started; exec {InstalledPrograms.RsyslogFolder}/usr/sbin/rsyslogd -n -iNONE -M {libraries}/rsyslog -f rsyslog.conf";
-        return new(shell, "started", ["-c", command]);
+        string program = Path.Combine(InstalledPrograms.RsyslogFolder, "usr", "sbin", "rsyslogd");
+        return new(shell, "started", ["-c", $"echo started; exec '{program}' -n -iNONE -M '{libraries}/rsyslog' -f rsyslog.conf"]);
     }
 
     private static async Task<bool> TrySendAsync(int port, string lines)

@@ -117,7 +117,8 @@ internal sealed class SourcesRun
             foreach ((int partition, List<ImmutableSortedDictionary<string, int>> history) in _histories)
             {
                 KeyValuePair<string, int>[] found = [.. rows.Where(row => (int)row["part"]! == partition)
-                    .Select(row => KeyValuePair.Create((string)row["id"]!, (int)row["value"]!)).OrderBy(row => row.Key, StringComparer.Ordinal)];
+                    .Select(row => KeyValuePair.Create((string)row["id"]!, (int)row["value"]!))
+                    .OrderBy(row => row.Key, StringComparer.Ordinal)];
                 Require(
                     history.TakeLast(isComplete ? 1 : history.Count).Any(state => state.SequenceEqual(found)),
                     $"No beginning of partition {partition} leaves the rows {string.Join(' ', found)}.");
