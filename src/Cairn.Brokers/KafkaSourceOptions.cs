@@ -72,6 +72,7 @@ internal sealed class KafkaSourceOptions
             ErrorCode.Local_Ssl => "Check the TLS settings and the certificates.",
             ErrorCode.Local_BadMsg or ErrorCode.Local_BadCompression or ErrorCode.Local_NotImplemented =>
                 "If this persists, repair the partition in Kafka, or delete its damaged records.",
+            ErrorCode.Local_CritSysResource => "Give the node more memory.",
             _ => "Check the brokers, and the addresses, TLS and SASL settings of the source.",
         };
         reason = LiveText.Cut(reason, MaxReasonLength)!.TrimEnd('.');

@@ -1,3 +1,4 @@
+using Cairn.Primitives.Memory;
 using Cairn.Tables;
 using Cairn.Tables.Topics;
 
@@ -12,7 +13,7 @@ namespace Cairn.Brokers;
 /// </remarks>
 public sealed class KafkaTopicReader : ITopicReader
 {
-    internal const TaskCreationOptions OwnThread =
+    private const TaskCreationOptions OwnThread =
         TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously;
 
     /// <summary>It is much longer than the election of a leader.</summary>
@@ -31,22 +32,21 @@ public sealed class KafkaTopicReader : ITopicReader
         _fetcher = new KafkaFetcher(options, new StallDetector(stallTimeout));
     }
 
+    public long MemoryBytes { get; set; } = MemoryBudget.MinBytesWithTables;
+
     /// <summary>Does not wait for the brokers. It throws a TableException with Invalid for wrong settings.</summary>
     public static ITopicReader Open(TopicAddress address) => new KafkaTopicReader(address, StallTimeout);
 
     public Task<TopicDescription> DescribeAsync(CancellationToken cancellationToken) =>
-        TrackAsync(_metadata.DescribeAsync).WaitAsync(cancellationToken);
+        RunAsync(_metadata.Describe).WaitAsync(cancellationToken);
 
     public Task<IReadOnlyList<long>> FindOffsetsAsync(DateTimeOffset time, CancellationToken cancellationToken) =>
-        TrackAsync(() => _metadata.FindOffsetsAsync(time)).WaitAsync(cancellationToken);
+        RunAsync(() => _metadata.FindOffsets(time)).WaitAsync(cancellationToken);
 
     public Task<IReadOnlyList<MessageRun>> FetchAsync(
         IReadOnlyDictionary<int, long> offsets, long maxBytes, TimeSpan maxWait, CancellationToken cancellationToken) =>
-        TrackAsync(() => Task.Factory.StartNew<IReadOnlyList<MessageRun>>(
-            () => _fetcher.Fetch(_metadata.Latest, offsets, maxBytes, maxWait, cancellationToken),
-            cancellationToken,
-            OwnThread,
-            TaskScheduler.Default));
+        RunAsync<IReadOnlyList<MessageRun>>(
+            () => _fetcher.Fetch(_metadata.Latest, offsets, maxBytes, MemoryBytes, maxWait, cancellationToken));
 
     public ValueTask DisposeAsync()
     {
@@ -65,7 +65,7 @@ public sealed class KafkaTopicReader : ITopicReader
         }
     }
 
-    private Task<T> TrackAsync<T>(Func<Task<T>> start)
+    private Task<T> RunAsync<T>(Func<T> call)
     {
         lock (_gate)
         {
@@ -76,7 +76,7 @@ public sealed class KafkaTopicReader : ITopicReader
             }
 
             _operations.RemoveAll(earlier => earlier.IsCompleted);
-            Task<T> operation = start();
+            Task<T> operation = Task.Factory.StartNew(call, CancellationToken.None, OwnThread, TaskScheduler.Default);
             _operations.Add(operation);
             return operation;
         }

@@ -31,6 +31,9 @@ internal sealed class LocalSource(TableCore core, SourceDefinition definition, S
 
     public long FetchBytes { get; set; }
 
+    /// <summary>The node's memory, divided by the number of sources.</summary>
+    public long MemoryBytes { get; set; }
+
     public bool IsConnected { get; set; } = true;
 
     public bool HasTable { get; set; } = true;

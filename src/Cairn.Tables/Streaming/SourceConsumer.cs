@@ -34,6 +34,7 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
     private readonly ElectionGrace _missingLeader = new(parts.Core.Time);
     private readonly ElectionGrace _shortPartition = new(parts.Core.Time);
     private readonly OverlapCheck _overlap = new();
+    private readonly OpenTransactions _transactions = new(parts.Core.Time);
     private TopicDescription _topic = new("", []);
     private List<LanePosition> _positions = [];
     private int[] _owned = [];
@@ -78,6 +79,7 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
         Dictionary<int, long> offsets = Own
             .Where(position => mayRead && position.Partition < _topic.Partitions.Count)
             .ToDictionary(position => position.Partition, position => _overlap.ChooseOffset(_topic, position));
+        reader.MemoryBytes = local.MemoryBytes;
         IReadOnlyList<MessageRun> runs =
             await reader.FetchAsync(offsets, local.FetchBytes, FetchWait, cancellationToken); // (2)
         runs = [.. runs.Select(run => _overlap.Trim(run, _positions[run.Partition].Offset))];
@@ -98,13 +100,15 @@ internal sealed class SourceConsumer(SourceParts parts, LocalSource local, ITopi
         await InspectAsync(topic, cancellationToken); // (5)
 
         // An earlier error stands until a round makes progress or has nothing to do.
-        if (offsets.Count == 0 || local.Lag is not > 0 || runs.Any(run => run.Messages.Count > 0))
+        List<long?> readable = [.. Own.Select(position => TopicCheck.CountReadable(topic, position))];
+        TableException? blocked = _transactions.FindBlocking(topic, mayRead ? Own : []);
+        if (offsets.Count == 0 || TopicCheck.SumLags(readable) is not > 0 || runs.Any(run => run.Messages.Count > 0))
         {
             _failures = 0;
-            local.NoteOutcome(TopicCheck.FindProblem(topic, needsLeaders: !local.IsConnected));
+            local.NoteOutcome(TopicCheck.FindProblem(topic, needsLeaders: !local.IsConnected) ?? blocked);
         }
 
-        bool hasBacklog = Own.Sum(position => TopicCheck.ComputeLag(topic, position)) >= BacklogMessages
+        bool hasBacklog = readable.Sum() >= BacklogMessages
             || runs.Sum(run => run.Messages.Sum(message => message.SizeBytes)) >= local.FetchBytes / 16;
         return runs.Count == 0 || hasBacklog
             ? TimeSpan.Zero

@@ -71,6 +71,7 @@ internal sealed class SourceSupervisor(SourceParts parts, BackgroundWork backgro
         {
             long share = parts.Core.Parts.Memory.ScaleCache(AllFetchBytes) / sources.Length;
             source.FetchBytes = Math.Clamp(share, MinFetchBytes, MaxFetchBytes);
+            source.MemoryBytes = parts.Core.Parts.Memory.Limit.Bytes / sources.Length;
             source.Assignment = new PartitionAssignment(source.Definition.Name, reports);
             if (!rests && source.Address is { } address && !_running.ContainsKey(source))
             {

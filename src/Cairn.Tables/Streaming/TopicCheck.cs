@@ -19,8 +19,12 @@ internal static class TopicCheck
             TableError.Unavailable, $"The leader of partition {offline} does not respond. Check the Kafka brokers.");
     }
 
-    /// <summary>Returns null if the lag is unknown.</summary>
-    public static long? ComputeLag(TopicDescription? topic, LanePosition position)
+    /// <summary>Counts the offsets up to the high watermark. Returns null if the lag is unknown.</summary>
+    public static long? ComputeLag(TopicDescription? topic, LanePosition position) =>
+        CountReadable(topic, position) + (topic?.Partitions.ElementAtOrDefault(position.Partition)?.Withheld ?? 0);
+
+    /// <summary>Returns the part of the lag that no open transaction withholds, or null if it is unknown.</summary>
+    public static long? CountReadable(TopicDescription? topic, LanePosition position)
     {
         if (topic is null || position.Offset.IsVoid || position.Offset.IsOfOtherTopic(topic.Id))
         {

@@ -9,6 +9,9 @@ namespace Cairn.Tables.Topics;
 /// </remarks>
 public interface ITopicReader : IAsyncDisposable
 {
+    /// <summary>This reader's share of the node's memory. It limits what the reader requests from a broker at once.</summary>
+    long MemoryBytes { get; set; }
+
     /// <summary>Asks the brokers for the present state of the topic. The result never comes from a cache.</summary>
     Task<TopicDescription> DescribeAsync(CancellationToken cancellationToken);
 

@@ -47,6 +47,9 @@ internal sealed class MemoryTopic
         log.Add(message is { } given ? given with { Offset = log.Count } : null);
     });
 
+    /// <summary>Withholds the messages from an offset on, as an open transaction does. Null commits it.</summary>
+    public void SetOpenTransaction(int partition, int? offset) => Change(() => _partitions[partition].OpenAt = offset);
+
     public void DeleteBefore(int partition, int offset) => Change(() => _partitions[partition].First = offset);
 
     /// <summary>Loses the newest messages, as in an unclean election. Only the next fetch notices it.</summary>
@@ -87,7 +90,7 @@ internal sealed class MemoryTopic
             }
 
             List<TopicMessage> messages = [];
-            long end = Math.Min(partition.Log.Count, offset + ChooseRunLength());
+            long end = Math.Min(partition.Range.End, offset + ChooseRunLength());
             int next = (int)offset;
             while (next < end && maxBytes > 0)
             {
@@ -115,14 +118,20 @@ internal sealed class MemoryTopic
 
         public bool IsTruncated { get; set; }
 
+        public int? OpenAt { get; set; }
+
+        public OffsetRange Range => new(First, OpenAt ?? Log.Count) { Withheld = Log.Count - OpenAt ?? 0 };
+
         public long Find(DateTimeOffset time) =>
             Log.Skip(First).FirstOrDefault(message => message?.Time >= time)?.Offset ?? Log.Count;
     }
 
     private sealed class Reader(MemoryTopic topic, TimeProvider clock, Func<bool>? isCutOff) : ITopicReader
     {
+        public long MemoryBytes { get; set; }
+
         public Task<TopicDescription> DescribeAsync(CancellationToken cancellationToken) => AskAsync(() =>
-            topic.Distort(new(topic._id, topic._partitions.ConvertAll(p => new OffsetRange(p.First, p.Log.Count)))));
+            topic.Distort(new(topic._id, topic._partitions.ConvertAll(partition => partition.Range))));
 
         public Task<IReadOnlyList<long>> FindOffsetsAsync(DateTimeOffset time, CancellationToken cancellationToken) =>
             AskAsync<IReadOnlyList<long>>(() => topic._partitions.ConvertAll(partition => partition.Find(time)));
