@@ -15,7 +15,7 @@ internal sealed class KafkaFetcher(KafkaSourceOptions options, StallDetector sta
 {
     /// <summary>A response is decompressed as a whole. At gzip's highest ratio, it then takes a sixteenth of the memory.</summary>
     private const int MemoryPerResponseByte = 16_384;
-    private const int MinResponseBytes = 4 << 10, MaxResponseBytes = 1 << 20;
+    private const int MinResponseBytes = 4 << 10, MaxResponseBytes = 8 << 20;
 
     /// <summary>A cancellation waits for the end of a poll.</summary>
     private const int PollMs = 100;

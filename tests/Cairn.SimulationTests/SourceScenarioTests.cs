@@ -58,6 +58,57 @@ public sealed class SourceScenarioTests
     });
 
     [Fact]
+    public void A_transaction_that_stays_open_is_named_while_other_partitions_continue() => _world.Run(async () =>
+    {
+        await ConsumeAsync();
+        _topic.SetOpenTransaction(0, 2);
+        Produce(0, 4, 5);
+        await _world.DelayAsync(TimeSpan.FromMinutes(1));
+        Produce(1, 6);
+        SourceStatus status = await ExpectAsync(SourceState.Failing, "1 2 3 6");
+        Assert.Equal(2, status.Lag);
+        Assert.Matches("transaction has blocked partition 0 at offset 2 .*abort", status.Error);
+
+        _topic.SetOpenTransaction(0, null);
+        await ExpectAsync(SourceState.Running, "1 2 3 4 5 6");
+    });
+
+    [Fact]
+    public void Short_transactions_are_no_failure_even_if_one_is_always_open() => _world.Run(async () =>
+    {
+        await ConsumeAsync();
+        for (int offset = 2; offset < 8; offset++)
+        {
+            _topic.SetOpenTransaction(0, offset);
+            Produce(0, 4);
+            await _world.DelayAsync(TimeSpan.FromMinutes(1));
+            SourceMetrics metrics = await Node.RunAsync(tables => Task.FromResult(tables.Sources.GetMetrics().Single()));
+            Assert.Equal((SourceState.Running, 1), (metrics.State, metrics.Lag));
+        }
+    });
+
+    [Fact]
+    public void Withheld_offsets_are_no_backlog_for_which_the_source_hurries() => _world.Run(async () =>
+    {
+        await ConsumeAsync();
+        _topic.SetOpenTransaction(0, 2);
+        Produce(0, [.. Enumerable.Repeat(4, 2000)]);
+        int rounds = 0;
+        _topic.Distort = topic =>
+        {
+            rounds++;
+            return topic;
+        };
+        for (int step = 0; step < 100; step++)
+        {
+            Produce(1, 5);
+            await _world.DelayAsync(TimeSpan.FromMilliseconds(100));
+        }
+
+        Assert.InRange(rounds, 1, 25);
+    });
+
+    [Fact]
     public void The_deletion_of_a_transaction_marker_is_no_loss() => _world.Run(async () =>
     {
         await ConsumeAsync();

@@ -10,7 +10,7 @@ namespace Cairn.SystemTests.Events;
 /// </remarks>
 internal sealed unsafe class MockKafka : IDisposable
 {
-    public const short FetchRequest = 1, MetadataRequest = 3, FindCoordinatorRequest = 10;
+    public const short FetchRequest = 1, MetadataRequest = 3;
 
     private const int ErrorBytes = 512;
 

@@ -12,7 +12,7 @@ namespace Cairn.SystemTests.Tables;
 /// <remarks>
 /// Concurrency: a process that another test starts would inherit the mock's connections, and keep them open during an
 /// outage.
-/// Not checked: a successful SASL exchange, and certificates that the system trusts.
+/// Not checked: certificates that the system trusts.
 /// </remarks>
 [Collection(AloneGroup.Name)]
 [Trait("suite", "system")]
@@ -173,22 +173,11 @@ public sealed class KafkaConnectionTests
     }
 
     [Fact]
-    public async Task Only_a_mock_is_read_without_a_controller()
+    public async Task A_mock_without_a_controller_is_read_with_its_ID()
     {
-        await using MockTopic mock = new(), other = new();
-        mock.Kafka.SetController(0);
-        other.Kafka.SetController(0);
-        await using KafkaProxy proxy = other.StartProxy();
-        proxy.Edit = (_, response) =>
-        {
-            if (response.AsSpan().IndexOf("mockCluster"u8) is > 0 and int index)
-            {
-                "real"u8.CopyTo(response.AsSpan(index));
-            }
-        };
-        Task refused = AssertFailsAsync(other, TableError.Unavailable, "controller");
-        Assert.True(await mock.DescribeAsync() is { Id: "", Partitions: [{ End: 0 }] });
-        await refused;
+        await using MockTopic topic = new();
+        topic.Kafka.SetController(0);
+        Assert.True(await topic.DescribeAsync() is { Id.Length: > 0, Partitions: [{ End: 0 }] });
     }
 
     [Fact]

@@ -9,7 +9,7 @@ using Confluent.Kafka;
 namespace Cairn.SystemTests.Tables;
 
 /// <summary>The reader of topics against librdkafka's mock cluster.</summary>
-/// <remarks>Not checked: aborted transactions, and additional partitions. The mock has neither.</remarks>
+/// <remarks>See: KafkaWireTests, for what the mock cannot do.</remarks>
 [Trait("suite", "system")]
 public sealed class KafkaReaderTests
 {
@@ -100,13 +100,11 @@ public sealed class KafkaReaderTests
         await using MockTopic topic = new();
         await topic.Producer.ProduceAsync(0, ["a"]);
         await using KafkaProxy proxy = topic.StartProxy();
-        topic.Kafka.Fail(MockKafka.FindCoordinatorRequest, ErrorCode.GroupAuthorizationFailed, 1000);
         await topic.ReadToAsync(1);
-        await Eventually.HoldsAsync(() => proxy.Requests.Any(sent => sent.Key == MockKafka.FindCoordinatorRequest));
         Assert.Empty(await topic.FetchAsync());
         await topic.Reader.DisposeAsync();
         Assert.Equal(
-            [MockKafka.FetchRequest, MockKafka.MetadataRequest, MockKafka.FindCoordinatorRequest, ApiVersionsRequest],
+            [MockKafka.FetchRequest, MockKafka.MetadataRequest, ApiVersionsRequest],
             proxy.Requests.Select(request => request.Key).Distinct().Order());
     }
 

@@ -23,6 +23,10 @@ internal sealed class MockTopic : IAsyncDisposable
         Offsets = Enumerable.Range(0, partitions).ToDictionary(partition => partition, _ => 0L);
     }
 
+    /// <summary>Directs the reader to a stand-in instead of the mock.</summary>
+    public MockTopic(StandInKafka standIn)
+        : this(standIn.Partitions.Count) => Settings["BROKERS"] = standIn.Address;
+
     public MockKafka Kafka { get; }
 
     public Kcat Producer { get; }
