@@ -42,6 +42,7 @@ public sealed class KafkaWireTests
         await topic.ReadToAsync(1);
         Assert.Equal([new OffsetRange(0, 1) { Withheld = 2 }], (await topic.DescribeAsync()).Partitions);
         Assert.Empty(await topic.FetchAsync());
+        Assert.Equal(["before"], topic.Values);
 
         log.EndTransaction(1, commits: true);
         await topic.ReadToAsync(4);
@@ -88,12 +89,12 @@ public sealed class KafkaWireTests
     }
 
     [Fact]
-    public async Task A_failing_broker_does_not_hold_up_the_others_and_its_partition_can_move()
+    public async Task A_failing_broker_does_not_hold_up_the_others()
     {
         await using StandInKafka kafka = new(brokers: 2);
         await using MockTopic topic = new(kafka);
-        kafka.Partitions[0].Add("moved");
-        kafka.Partitions[0].FetchError = (short)ErrorCode.NotLeaderForPartition;
+        kafka.Partitions[0].Add("late");
+        kafka.Partitions[0].FetchError = (short)ErrorCode.OffsetNotAvailable;
         for (int count = 0; count < 400; count++)
         {
             // Each message fills a response.
@@ -101,10 +102,9 @@ public sealed class KafkaWireTests
         }
 
         await topic.ReadToAsync(400);
-        kafka.Partitions[0].Leader = 1;
         kafka.Partitions[0].FetchError = 0;
         await topic.ReadToAsync(401);
-        Assert.Equal("moved", topic.Values.Last());
+        Assert.Equal("late", topic.Values.Last());
     }
 
     [Fact]

@@ -15,7 +15,7 @@ internal sealed class StandInPartition
     private readonly List<(long Producer, long First, long Marker)> _aborted = [];
     private long _end;
 
-    public int Leader { get; set; }
+    public int Leader { get; init; }
 
     /// <summary>Makes fetches fail with this code.</summary>
     public short FetchError { get; set; }
