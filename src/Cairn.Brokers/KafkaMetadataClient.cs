@@ -100,7 +100,7 @@ internal sealed class KafkaMetadataClient(KafkaSourceOptions options) : IDisposa
         ErrorCode error = Librdkafka.GetMetadata(_client.Handle, 0, 0, out var cluster, (int)RequestTimeout.TotalMilliseconds);
         if (error != ErrorCode.NoError)
         {
-            throw new KafkaException(error);
+            throw new KafkaException(new Error(error, $"The request for the list of brokers failed: {error.GetReason()}"));
         }
 
         Librdkafka.Broker[] brokers = new Span<Librdkafka.Broker>((void*)cluster->Brokers, cluster->BrokerCount).ToArray();

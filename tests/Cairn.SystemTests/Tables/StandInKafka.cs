@@ -98,11 +98,11 @@ internal sealed class StandInKafka : IAsyncDisposable
 
     private async Task ServeAsync(int broker, Task<TcpClient> accepting)
     {
-        StandInSasl? sasl = SaslMechanism is null ? null : new(SaslMechanism, User, Password);
         try
         {
             using TcpClient client = await accepting;
             client.NoDelay = true;
+            StandInSasl? sasl = SaslMechanism is null ? null : new(SaslMechanism, User, Password);
             while (true)
             {
                 KafkaWire request = await ReceiveAsync(client, (await ReceiveAsync(client, 4)).Read(4));
