@@ -95,15 +95,16 @@ public sealed class KafkaWireTests
         await using MockTopic topic = new(kafka);
         kafka.Partitions[0].Add("late");
         kafka.Partitions[0].FetchError = (short)ErrorCode.OffsetNotAvailable;
-        for (int count = 0; count < 400; count++)
+        await Eventually.HoldsAsync(async () => await topic.FetchAsync() is [] && kafka.Requests.Contains((0, StandInKafka.Fetch)));
+        for (int count = 0; count < 2000; count++)
         {
             // Each message fills a response.
             kafka.Partitions[1].Add(new string('x', 20_000));
         }
 
-        await topic.ReadToAsync(400);
+        await topic.ReadToAsync(2000);
         kafka.Partitions[0].FetchError = 0;
-        await topic.ReadToAsync(401);
+        await topic.ReadToAsync(2001);
         Assert.Equal("late", topic.Values.Last());
     }
 
