@@ -16,8 +16,10 @@ public sealed partial class KafkaMemoryTests
 
     private static readonly string Value = new('x', MessageBytes);
 
-    [Fact]
-    public async Task Many_brokers_take_turns_and_their_responses_are_dropped_at_the_end()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Many_brokers_take_turns_and_unwanted_responses_are_dropped(bool releasesPartitions)
     {
         await using StandInKafka kafka = new(brokers: 20);
         await using MockTopic topic = new(kafka);
@@ -27,7 +29,15 @@ public sealed partial class KafkaMemoryTests
         {
             await topic.FetchAsync();
             await Eventually.HoldsAsync(() => kafka.Requests.Where(sent => sent.Key == StandInKafka.Fetch).Distinct().Count() == 20);
-            await topic.ReadToAsync(500);
+            if (releasesPartitions)
+            {
+                // The next batch of the remaining partition waits behind the responses of all other brokers.
+                topic.Offsets.Clear();
+                topic.Offsets[0] = 0;
+                kafka.Partitions[0].Add(batch);
+            }
+
+            await topic.ReadToAsync(400);
             await topic.Reader.DisposeAsync();
         });
     }

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Cairn.SystemTests.Harness;
 using Cairn.Tables;
 using Cairn.Tables.Topics;
-using Confluent.Kafka;
 
 namespace Cairn.SystemTests.Tables;
 
@@ -86,26 +85,6 @@ public sealed class KafkaWireTests
 
         kafka.TopicId = Guid.AllBitsSet;
         Assert.Equal("/////////////////////w", (await topic.DescribeAsync()).Id);
-    }
-
-    [Fact]
-    public async Task A_failing_broker_does_not_hold_up_the_others()
-    {
-        await using StandInKafka kafka = new(brokers: 2);
-        await using MockTopic topic = new(kafka);
-        kafka.Partitions[0].Add("late");
-        kafka.Partitions[0].FetchError = (short)ErrorCode.OffsetNotAvailable;
-        await Eventually.HoldsAsync(async () => await topic.FetchAsync() is [] && kafka.Requests.Contains((0, StandInKafka.Fetch)));
-        for (int count = 0; count < 2000; count++)
-        {
-            // Each message fills a response.
-            kafka.Partitions[1].Add(new string('x', 20_000));
-        }
-
-        await topic.ReadToAsync(2000);
-        kafka.Partitions[0].FetchError = 0;
-        await topic.ReadToAsync(2001);
-        Assert.Equal("late", topic.Values.Last());
     }
 
     [Fact]

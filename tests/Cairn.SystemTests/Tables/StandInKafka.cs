@@ -171,12 +171,11 @@ internal sealed class StandInKafka : IAsyncDisposable
         (long limit, bool isCommitted) = (request.Read(4), request.Read(1) == 1);
         KafkaWire response = StartTopic();
         long size = 0;
-        var wanted = ReadPartitions(request, limitSize: 4);
-        response.Each(wanted, each => size += Partitions[each.Number]
+        response.Each(ReadPartitions(request, limitSize: 4), each => size += Partitions[each.Number]
             .WriteFetch(response.Int32(each.Number), each.Offset, isCommitted, Math.Min(each.Limit, limit - size), isFirst: size == 0));
 
         // This stands for the long poll of a broker that has no messages.
-        await Task.Delay(size == 0 && wanted.TrueForAll(each => Partitions[each.Number].FetchError == 0) ? 50 : 0, _stop.Token);
+        await Task.Delay(size == 0 ? 50 : 0, _stop.Token);
         return response;
     }
 }

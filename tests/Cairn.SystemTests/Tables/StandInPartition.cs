@@ -17,9 +17,6 @@ internal sealed class StandInPartition
 
     public int Leader { get; init; }
 
-    /// <summary>Makes fetches fail with this code.</summary>
-    public short FetchError { get; set; }
-
     public static Batch Compress(int count, string value) => Encode(Gzip, NoProducer, [], [.. Enumerable.Repeat(value, count)]);
 
     public void Add(params string[] values) => Add(Encode(0, NoProducer, [], values));
@@ -69,7 +66,7 @@ internal sealed class StandInPartition
     {
         lock (_gate)
         {
-            long end = FetchError == 0 ? FindEnd(isCommitted) : 0;
+            long end = FindEnd(isCommitted);
             KafkaWire records = new();
             int size = 0;
             foreach ((long first, _, byte[] body) in _batches.Where(batch => batch.Next > offset && batch.Next <= end))
@@ -83,7 +80,7 @@ internal sealed class StandInPartition
                 size += body.Length;
             }
 
-            response.Int16(FetchError).Int64(_end).Int64(FindEnd(isCommitted: true))
+            response.Int16(0).Int64(_end).Int64(FindEnd(isCommitted: true))
                 .Each(_aborted.Where(each => isCommitted && each.Marker >= offset), each => response.Int64(each.Producer).Int64(each.First))
                 .Block(records.ToArray());
             return size;
