@@ -72,10 +72,11 @@ public static class CairnCommandLine
         }
     }
 
-    /// <summary>Parses the arguments. For the object commands, "@types" is a file to copy, not a file of further arguments.</summary>
-    internal static ParseResult Parse(RootCommand root, string[] arguments) => ObjectCommands.TakesFileNames(arguments)
-        ? root.Parse(arguments, new ParserConfiguration { ResponseFileTokenReplacer = null })
-        : root.Parse(arguments);
+    /// <summary>Parses the arguments. "@types" can be a file to copy and "@timestamp" a field, not a file of further arguments.</summary>
+    internal static ParseResult Parse(RootCommand root, string[] arguments) =>
+        ObjectCommands.TakesFileNames(arguments) || SourceOptions.NamesFields(arguments)
+            ? root.Parse(arguments, new ParserConfiguration { ResponseFileTokenReplacer = null })
+            : root.Parse(arguments);
 
     /// <summary>Returns the top-level command if it needs Linux, unless the command line only asks for help.</summary>
     internal static string? FindLinuxCommand(ParseResult parsed, IEnumerable<LazyCommand> nodeCommands)

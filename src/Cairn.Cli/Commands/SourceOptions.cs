@@ -80,6 +80,10 @@ internal sealed class SourceOptions
         Array.ForEach(all, command.Add);
     }
 
+    /// <summary>Whether a command line has an option whose value is the field of a message.</summary>
+    public static bool NamesFields(string[] arguments) =>
+        arguments.Contains("source") && arguments.Any(argument => argument.Split('=', ':')[0] is "--key" or "--time" or "--delete");
+
     /// <summary>Whether an option is given that a server without mappings would ignore.</summary>
     public bool NeedsMappings(ParseResult parsed) =>
         _mapping.Concat<Option>([_key, _metadata, _dryRun]).Any(option => parsed.GetResult(option) is { Implicit: false });

@@ -10,6 +10,13 @@ internal sealed class OpenTransactions(TimeProvider time)
 
     private Dictionary<(int Partition, long Offset), long> _blockedSince = [];
 
+    /// <summary>Names a partition that waits for a transaction right now, however briefly. Returns null if there is none.</summary>
+    public static string? Describe(TopicDescription? topic, IEnumerable<LanePosition> positions) => positions
+        .Select(position => topic?.Partitions.ElementAtOrDefault(position.Partition) is { } range && Blocks(range, position.Offset.Next)
+            ? $"Partition {position.Partition} waits at offset {range.End} for the end of an open Kafka transaction."
+            : null)
+        .FirstOrDefault(text => text is not null);
+
     /// <summary>Records an observation, and returns an error if a transaction has blocked a partition for too long.</summary>
     public TableException? FindBlocking(TopicDescription topic, IEnumerable<LanePosition> positions)
     {
@@ -32,7 +39,9 @@ internal sealed class OpenTransactions(TimeProvider time)
 
         // A leader that does not respond leaves the last observation in force.
         bool IsBlocked((int Partition, long Offset) place) => topic.Partitions.ElementAtOrDefault(place.Partition) is { } range
-            ? range.Withheld > 0 && range.End == place.Offset
+            ? Blocks(range, place.Offset)
             : _blockedSince.ContainsKey(place);
     }
+
+    private static bool Blocks(OffsetRange range, long offset) => range.Withheld > 0 && range.End == offset;
 }

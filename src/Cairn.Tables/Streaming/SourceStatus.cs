@@ -25,7 +25,7 @@ public sealed record SourceStatus(string Name, string Table, string RejectedTabl
     /// <summary>Describes one of those rows.</summary>
     public string? MisfitExample { get; init; }
 
-    /// <summary>Says that the table is running out of columns.</summary>
+    /// <summary>Says that messages wait behind an open transaction, or that the table is running out of columns.</summary>
     public string? Warning { get; init; }
 
     public SourceMapping? Mapping { get; init; }

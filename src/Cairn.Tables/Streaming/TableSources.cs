@@ -145,16 +145,21 @@ public sealed class TableSources
             TopicCheck.ComputeLag(topic, position)));
         for (int added = positions.Count; added < topic?.Partitions.Count; added++)
         {
-            partitions.Add(new PartitionStatus(added, null, 0, topic.Partitions[added]?.End));
+            partitions.Add(new PartitionStatus(added, null, 0, topic.Partitions[added]?.HighWatermark));
         }
 
+        string?[] warnings =
+        [
+            error is null ? OpenTransactions.Describe(topic, positions) : null,
+            table.IsExact ? null : table.Settings.WarnOfColumns(table.ColumnCount),
+        ];
         return status with
         {
             Table = table.Name.ToString(),
             RejectedTable = RejectedMessages.NameFor(table.Name),
             State = source.ComputeState(hasTable: true, error),
             Error = error,
-            Warning = table.IsExact ? null : table.Settings.WarnOfColumns(table.ColumnCount),
+            Warning = warnings.Any(text => text is not null) ? string.Join(' ', warnings.OfType<string>()) : null,
             Lag = TopicCheck.SumLags(partitions.Select(partition => partition.Lag)),
             Partitions = partitions,
         };
