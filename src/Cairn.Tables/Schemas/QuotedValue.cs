@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using System.Text.Json;
 
@@ -7,6 +8,8 @@ namespace Cairn.Tables.Schemas;
 internal static class QuotedValue
 {
     private const int MaxLength = 64;
+
+    private static readonly SearchValues<byte> NumberBytes = SearchValues.Create("0123456789+-.eE"u8);
 
     /// <summary>Removes the quotes of a JSON value if a column of this type then holds it without loss.</summary>
     /// <returns>The kind of the value without its quotes, or None if the value is unchanged.</returns>
@@ -33,7 +36,7 @@ internal static class QuotedValue
     /// <summary>JSON has no numbers such as 007 or +7, whose texts would lose something.</summary>
     private static ValueKinds ReadKind(ReadOnlySpan<byte> text)
     {
-        if (text.ContainsAnyExcept("0123456789+-.eE"u8) && !text.SequenceEqual("true"u8) && !text.SequenceEqual("false"u8))
+        if (text.ContainsAnyExcept(NumberBytes) && !text.SequenceEqual("true"u8) && !text.SequenceEqual("false"u8))
         {
             return ValueKinds.None;
         }

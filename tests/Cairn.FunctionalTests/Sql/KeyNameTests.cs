@@ -173,7 +173,7 @@ public sealed class KeyNameTests(SqlTables tables) : IClassFixture<SqlTables>
 
     private static byte[] ToJson(string[] keys) => JsonSerializer.SerializeToUtf8Bytes(keys.ToDictionary(key => key, ValueOf));
 
-    private Task WriteAsync(string[] keys) =>
+    private Task<WriteReceipt> WriteAsync(string[] keys) =>
         tables.Service.Writes.WriteAsync(_table, [new RowInput(null, null, ToJson(keys))], null, default);
 
     private Task ImportJsonAsync(string[] keys) => ImportAsync(Encoding.UTF8.GetString(ToJson(keys)));

@@ -12,7 +12,6 @@ public sealed class DebeziumSoakTests : IDisposable
 {
     private const int Kills = 20;
     private const string Password = "secret";
-    private const string Select = "SELECT region, {0}, price, day, made, seen, note, paid, big FROM {1} ORDER BY 1, 2";
 
     private static readonly string[] Tables = ["exact", "inferred"];
 
@@ -70,6 +69,9 @@ public sealed class DebeziumSoakTests : IDisposable
         _folder.Dispose();
     }
 
+    private static string Select(string id, string table) =>
+        $"SELECT region, {id}, price, day, made, seen, note, paid, big FROM {table} ORDER BY 1, 2";
+
     private static async Task ProduceAsync(MockTopic topic, string[] lines)
     {
         foreach (string[] slice in lines.Chunk(40))
@@ -108,9 +110,9 @@ public sealed class DebeziumSoakTests : IDisposable
             await Eventually.HoldsAsync(async () => (long?)(await _client.GetAsync($"sources/{table}"))["lag"] == 0);
             JsonNode status = await _client.GetAsync($"sources/{table}");
             Assert.Equal((messages, 0, 0), ((int)status["rows"]!, (int)status["rejected"]!, (int)status["misfits"]!));
-            string[] expected = await AskPostgresAsync(string.Format(null, Select, "id", "orders"));
+            string[] expected = await AskPostgresAsync(Select("id", "orders"));
             Assert.NotEmpty(expected);
-            Assert.Equal(expected, await AskCairnAsync(node, string.Format(null, Select, table == "exact" ? "id" : "id_2", table)));
+            Assert.Equal(expected, await AskCairnAsync(node, Select(table == "exact" ? "id" : "id_2", table)));
         }
     }
 
