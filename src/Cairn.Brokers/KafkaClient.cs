@@ -69,9 +69,16 @@ internal sealed unsafe class KafkaClient : IDisposable
     private static void OnError(nint handle, ErrorCode code, nint reason, nint state)
     {
         KafkaClient client = Find(state);
-        if (code != ErrorCode.Local_AllBrokersDown || client.ConnectionError is null)
+        try
         {
-            client.ConnectionError = new Error(code, Librdkafka.ToText(reason));
+            if (code != ErrorCode.Local_AllBrokersDown || client.ConnectionError is null)
+            {
+                client.ConnectionError = new Error(code, Librdkafka.ToText(reason));
+            }
+        }
+        catch (OutOfMemoryException)
+        {
+            // An exception in a callback would end the process. The request still fails, without its cause.
         }
     }
 
@@ -91,9 +98,16 @@ internal sealed unsafe class KafkaClient : IDisposable
     private static int OnResponse(
         nint handle, int socket, nint name, int broker, short key, short version, int id, nint size, long time, ErrorCode error, nint state)
     {
-        if (key == FetchRequest && error == ErrorCode.NoError)
+        try
         {
-            Find(state)._gate!.Hold(size);
+            if (key == FetchRequest && error == ErrorCode.NoError)
+            {
+                Find(state)._gate!.Hold(size);
+            }
+        }
+        catch (OutOfMemoryException)
+        {
+            // An exception in a callback would end the process, so this one response passes.
         }
 
         return 0;

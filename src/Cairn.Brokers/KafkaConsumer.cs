@@ -159,8 +159,9 @@ internal sealed unsafe class KafkaConsumer : IDisposable
         }
 
         // A producer can send any number as the time, and -1 means none.
-        long timeMs = Librdkafka.MessageTimestamp(message, 0);
-        DateTimeOffset? time = timeMs >= 0 && timeMs <= MaxTimeMs ? DateTimeOffset.FromUnixTimeMilliseconds(timeMs) : null;
+        long timeMs = Librdkafka.MessageTimestamp(message, out TimestampType type);
+        bool hasTime = type != TimestampType.NotAvailable && timeMs >= 0 && timeMs <= MaxTimeMs;
+        DateTimeOffset? time = hasTime ? DateTimeOffset.FromUnixTimeMilliseconds(timeMs) : null;
         TopicMessage copy = new(message->Offset, time, Copy(message->Key, message->KeyBytes), Copy(message->Value, message->ValueBytes));
         return new Item(message->Partition, copy, null);
     }
@@ -224,10 +225,10 @@ internal sealed unsafe class KafkaConsumer : IDisposable
         }
         catch (OutOfMemoryException)
         {
-            // An exception on this thread would end the process. The error replaces all that was prefetched.
+            // An exception on this thread would end the process. The error replaces all that was prefetched, for any partition.
             _buffer.Clear();
             _bufferedBytes = _capacityBytes = 0;
-            _buffer.Add(new Item(message->Partition, new(message->Offset, null, null, null), ErrorCode.Local_CritSysResource));
+            _buffer.Add(new Item(-1, default, ErrorCode.Local_CritSysResource));
             return _buffer[0];
         }
         finally

@@ -67,6 +67,12 @@ internal sealed class KafkaFetcher(KafkaSourceOptions options, StallDetector sta
             Close();
             _unreported = failure.Error;
         }
+        catch (OutOfMemoryException)
+        {
+            // The consumer would continue after the messages that were taken from it.
+            Close();
+            throw;
+        }
 
         Dictionary<int, MessageRun> result =
             runs.ToDictionary(run => run.Key, run => new MessageRun(run.Key, run.Value.Messages, run.Value.Next));

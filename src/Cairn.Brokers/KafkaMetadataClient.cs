@@ -31,16 +31,16 @@ internal sealed class KafkaMetadataClient(KafkaSourceOptions options) : IDisposa
     public TopicDescription Describe()
     {
         TopicOutline topic = ReadTopic();
-        FoundOffset[][] bounds = ListOffsets(topic, OffsetQuery.First, OffsetQuery.LastStable);
+        FoundOffset[][] bounds = ListOffsets(topic, OffsetQuery.First, OffsetQuery.HighWatermark);
 
-        // The high watermark is read last, so it is not below the other end. A silent leader is not awaited twice.
+        // The stable offset is read last, so only an open transaction keeps it below the watermark. A silent leader is not awaited twice.
         int[] responsive = Array.FindAll(topic.WithLeader, partition => bounds.All(offsets => offsets[partition].Error is null));
-        FoundOffset[] watermarks = ListOffsets(topic with { WithLeader = responsive }, OffsetQuery.HighWatermark)[0];
-        OffsetRange?[] ranges = [.. watermarks.Select((high, partition) => ToRange(bounds[0][partition], bounds[1][partition], high))];
+        FoundOffset[] ends = ListOffsets(topic with { WithLeader = responsive }, OffsetQuery.LastStable)[0];
+        OffsetRange?[] ranges = [.. ends.Select((stable, partition) => ToRange(bounds[0][partition], stable, bounds[1][partition]))];
         _client.PollErrors();
         if (ranges.All(range => range is null))
         {
-            RequireSuccess([.. bounds[0], .. bounds[1], .. watermarks]);
+            RequireSuccess([.. bounds[0], .. bounds[1], .. ends]);
         }
         else if (ranges.All(range => range is not null))
         {
@@ -97,7 +97,10 @@ internal sealed class KafkaMetadataClient(KafkaSourceOptions options) : IDisposa
     /// <summary>Returns a broker to ask instead of the controller, or null if the controller is one of the brokers.</summary>
     private unsafe int? FindSubstitute()
     {
-        ErrorCode error = Librdkafka.GetMetadata(_client.Handle, 0, 0, out var cluster, (int)RequestTimeout.TotalMilliseconds);
+        // Without a topic, the library can ask for those that it remembers, and let the broker create them.
+        nint topic = Librdkafka.TopicNew(_client.Handle, options.Topic, 0);
+        ErrorCode error = Librdkafka.GetMetadata(_client.Handle, 0, topic, out var cluster, (int)RequestTimeout.TotalMilliseconds);
+        Librdkafka.TopicDestroy(topic);
         if (error != ErrorCode.NoError)
         {
             throw new KafkaException(new Error(error, $"The request for the list of brokers failed: {error.GetReason()}"));

@@ -98,7 +98,7 @@ internal static unsafe partial class Librdkafka
     public static partial nint MessageErrstr(Message* message);
 
     [LibraryImport(Name, EntryPoint = "rd_kafka_message_timestamp")]
-    public static partial long MessageTimestamp(Message* message, nint type);
+    public static partial long MessageTimestamp(Message* message, out TimestampType type);
 
     [LibraryImport(Name, EntryPoint = "rd_kafka_message_destroy")]
     public static partial void MessageDestroy(Message* message);

@@ -121,7 +121,7 @@ internal sealed class ResponseGate
         {
             return statusPath.Length > 0 && File.ReadAllText(statusPath).Contains(") S ", StringComparison.Ordinal);
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or OutOfMemoryException)
         {
             return false;
         }

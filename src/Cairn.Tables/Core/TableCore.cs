@@ -9,14 +9,13 @@ using Cairn.Tables.Inventory;
 using Cairn.Tables.Keys;
 using Cairn.Tables.Log;
 using Cairn.Tables.Nodes;
-using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Core;
 
 /// <summary>What all work on tables shares: the seams, the catalog, and the readers with their caches.</summary>
-internal sealed class TableCore
+internal sealed partial class TableCore
 {
     private const int Plans = 10;
     private const long StatementCacheBytes = 8 << 20;
@@ -241,64 +240,6 @@ internal sealed class TableCore
         string fields = FixedColumns.AreIn(columns) ? ManifestCodec.DayFields : "[]";
         edit.AddPartitionSpec(new JsonObject { ["fields"] = JsonNode.Parse(fields) });
         return edit;
-    }
-
-    /// <summary>
-    /// Commits the columns that these rows need. It is a commit of its own, so that no two writers pick the same field id.
-    /// </summary>
-    public async Task<TableState> EnsureColumnsAsync(TableState state, IReadOnlyList<LogObject> rows, CancellationToken cancellationToken)
-    {
-        if (SchemaPlan.Extend(state.Metadata, rows) == state.Metadata.Columns)
-        {
-            return state;
-        }
-
-        MetadataEdit? Extend(TableState newest) => SchemaPlan.Extend((state = newest).Metadata, rows) is var columns
-            && columns != newest.Metadata.Columns
-                ? Roots.Edit(newest).SetColumns(columns)
-                : null;
-        // A commit whose answer was lost returns a later state, in which a column may have been dropped again.
-        return await Roots.EditAsync(state.Id, Extend, cancellationToken) is { } extended
-            ? await EnsureColumnsAsync(extended, rows, cancellationToken)
-            : state;
-    }
-
-    /// <summary>Commits the columns that keys have been given.</summary>
-    /// <param name="tableId">The table.</param>
-    /// <param name="names">Has the additions.</param>
-    /// <param name="isUsed">Says whether a column has been given a value.</param>
-    /// <param name="cancellationToken">The change may or may not take effect.</param>
-    /// <returns>The table afterward. Null if another writer has chosen other columns first.</returns>
-    public async Task<TableState?> TryRecordSpellingsAsync(
-        string tableId, KeyNames names, Func<string, bool> isUsed, CancellationToken cancellationToken)
-    {
-        if (names.HasCreators)
-        {
-            List<LogObject> log = await PlanAsync(async () =>
-                await Log.LoadAsync((await Log.FindAsync(tableId, cancellationToken))?.Unfolded ?? [], cancellationToken));
-            names.YieldTo(log.SelectMany(item => item.Header.Kinds.Keys).ToHashSet().Contains);
-        }
-
-        TableState? seen = null;
-        seen = await Roots.EditAsync(tableId, Record, cancellationToken) ?? seen;
-        return seen is not null && names.MergeInto(seen.Outline.Spellings, isUsed) == seen.Outline.Spellings ? seen : null;
-
-        MetadataEdit? Record(TableState newest) =>
-            names.MergeInto((seen = newest).Outline.Spellings, isUsed) is { } merged && merged != newest.Outline.Spellings
-                ? Roots.Edit(newest).SetProperty(TableProperties.Spellings, merged.Json)
-                : null;
-    }
-
-    /// <summary>Commits those of these columns that the table does not have.</summary>
-    public async Task<TableState> DeclareColumnsAsync(
-        TableState state, IReadOnlyList<ColumnDeclaration> declared, CancellationToken cancellationToken)
-    {
-        MetadataEdit? Declare(TableState newest) =>
-            SchemaPlan.Declare((state = newest).Metadata.Columns, newest.Metadata.LastColumnId, declared) is var columns
-            && columns.Count > newest.Metadata.Columns.Count
-                ? Roots.Edit(newest).SetColumns(columns)
-                : null;
-        return await Roots.EditAsync(state.Id, Declare, cancellationToken) ?? state;
     }
 
     /// <summary>Commits a change of files, unless a file that it relies on has changed. If not, its new files are deleted.</summary>

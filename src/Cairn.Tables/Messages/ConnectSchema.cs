@@ -174,8 +174,8 @@ internal sealed class ConnectSchema
         Int128 nanoseconds = (Int128)units * _unitNanoseconds;
         if (_meaning == Meaning.Time)
         {
-            // PostgreSQL has the time 24:00:00, and MySQL has any duration.
-            (Int128 total, Int128 fraction) = Int128.DivRem(Int128.Abs(nanoseconds), NanosecondsPerSecond);
+            // PostgreSQL has the time 24:00:00, and MySQL has any duration. A column of times takes no nanoseconds.
+            (Int128 total, Int128 fraction) = Int128.DivRem(Int128.Abs(nanoseconds) / 1000 * 1000, NanosecondsPerSecond);
             return string.Create(
                 CultureInfo.InvariantCulture,
                 $"{(nanoseconds < 0 ? "-" : "")}{total / 3600:D2}:{total / 60 % 60:D2}:{total % 60:D2}{WriteFraction(fraction)}");

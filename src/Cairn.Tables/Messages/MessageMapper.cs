@@ -113,7 +113,7 @@ internal sealed class MessageMapper(TableOutline table, SourceMapping mapping)
         if (after is null)
         {
             string[] deleted = _rowKeys.Read(before ?? new(), origin.Key);
-            return _rowKeys.MayBeFiller(deleted, origin.Key)
+            return before is not null && _rowKeys.HasFillers(before, origin.Key)
                 ? throw TableException.Invalid("The deletion may lack its key, for which PostgreSQL then sends 0 or an empty text. "
                     + "Set the table's REPLICA IDENTITY to FULL, and delete the row with SQL.")
                 : [Delete(deleted)];

@@ -25,7 +25,7 @@ internal sealed class RowKeys(TableOutline table, SourceMapping mapping)
         bool takesText = fields.Count == 1 && (_isKafkas || (mapping.HasTombstones && (row is null || mapping.Key.Count == 0)));
         string?[] parts = [.. fields.SelectMany(field => field == SourceMapping.KafkaKey && !table.IsExact
             ? key.Fields is { All.Count: > 0 } whole ? key.Names.Select(name => MessageFields.TextOf(whole.Find(name))) : [key.Text]
-            : [(Find(row, field) ?? Find(key.Fields, field)) is { } value ? MessageFields.TextOf(value) : takesText ? key.Text : null])];
+            : [FindValue(row, key, field) is { } value ? MessageFields.TextOf(value) : takesText ? key.Text : null])];
         return parts.Contains(null) || (parts is [""] && !table.IsExact) ? null : [.. parts.OfType<string>()];
     }
 
@@ -42,7 +42,7 @@ internal sealed class RowKeys(TableOutline table, SourceMapping mapping)
         {
             if (ListFields(key) is [var only] && ColumnName.Fold(only) == FixedColumns.Id.Name)
             {
-                row.Remove(Spell(row, only));
+                row.Remove(key.Fields?.Find(only) is null ? Spell(row, only) : only);
             }
 
             return new(parts is [var single] ? single : JsonSerializer.Serialize(parts, IdOptions), null, default);
@@ -63,9 +63,17 @@ internal sealed class RowKeys(TableOutline table, SourceMapping mapping)
         return Identify(fields, default, parts) with { Payload = table.IsExact ? fields.Encode() : default, IsDeletion = true };
     }
 
-    /// <summary>Whether a row's key may be what PostgreSQL sends for a column outside the replica identity.</summary>
-    public bool MayBeFiller(string[] parts, MessageKey key) => !_isKafkas && key.Fields is { } primary
-        && ListFields(key).Zip(parts).Any(part => part.Second is "0" or "" && Find(primary, part.First) is null);
+    /// <summary>Whether a deletion has only what PostgreSQL sends for the columns outside the replica identity, also for its key.</summary>
+    public bool HasFillers(MessageFields before, MessageKey key) => !_isKafkas && key.Fields is { } primary
+        && ListFields(key).Any(field => Find(primary, field) is null)
+        && before.All.Where(field => primary.Find(field.Name) is null).All(field => IsFiller(field.Value));
+
+    private static bool IsFiller(JsonElement value) => value.ToString() is var text
+        && (text is "False" or "{}" or "[]" || text.All(digit => digit is '0' or '.' or ':' or '-')
+            || text.StartsWith("1970-01-01", StringComparison.Ordinal));
+
+    private JsonElement? FindValue(MessageFields? row, MessageKey key, string field) =>
+        row?.Find(field) ?? key.Fields?.Find(field) ?? Find(row, field) ?? Find(key.Fields, field);
 
     private JsonElement? Find(MessageFields? fields, string name) => fields?.Find(Spell(fields, name));
 

@@ -63,7 +63,7 @@ public sealed class TableChanges
             new RowBatch(state.Outline, _ids) { IsPartial = isPartial }.Add(row, _core.Time.GetUtcNow());
             ReadOnlyMemory<byte> old = await FindAsync(new TableView(state, []), id, cancellationToken)
                 ?? throw NoRow(name);
-            RowBatch batch = new(state.Outline, _ids);
+            RowBatch batch = new(state.Outline, _ids) { Names = new(state.Outline) { MayBeExport = true } };
             batch.Add(RowMerge.Apply(old, row, isPartial, batch.Names), _core.Time.GetUtcNow());
             if (batch.SettleNames()
                 && await _core.TryRecordSpellingsAsync(state.Id, batch.Names, batch.Kinds.ContainsKey, cancellationToken) is null)

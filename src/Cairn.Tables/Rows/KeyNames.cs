@@ -39,7 +39,8 @@ public sealed class KeyNames
     /// <summary>The number of spellings that the table does not have yet.</summary>
     internal int Additions => _added?.Count ?? 0;
 
-    internal bool HasCreators => ListCreators().Length > 0;
+    /// <summary>The rows may have been read from the table, as those of an import or an update may.</summary>
+    internal bool MayBeExport { get; init; }
 
     /// <summary>Has a sentence for each key that has just been given a numbered column.</summary>
     internal IEnumerable<string> Notes => _added?.Values.Select(added => added.Note).OfType<string>() ?? [];
@@ -95,6 +96,12 @@ public sealed class KeyNames
         return [.. columns.Select(column => ColumnName.Claim(_table.Shape.Lookup.Resolve(column), taken))];
     }
 
+    /// <summary>Recognizes a row that was read from the table: it has both t and t_2, although the key t has the column t_2.</summary>
+    internal bool AreColumns(IReadOnlyList<string> keys) => MayBeExport && _table.Spellings.Names.Count > 0
+        && keys.Any(key => _table.Spellings.Names.TryGetValue(key, out string? own) && own != key
+            && key == ColumnName.Clean(key) && !FixedColumns.IsReserved(key) && keys.Contains(own) && FindRecorded(own) is null)
+        && keys.All(key => key == ColumnName.Clean(key) || _table.Shape.Find(ColumnName.Fold(key))?.Name == key);
+
     /// <summary>Forgets the latest additions, because their row was refused.</summary>
     internal void KeepOnly(int additions)
     {
@@ -115,13 +122,13 @@ public sealed class KeyNames
         }
     }
 
-    /// <summary>Leaves the columns that the log has already to their own names, which must have created them.</summary>
-    internal void YieldTo(Func<string, bool> isInLog)
-    {
-        string[] earlier = [.. ListCreators().Select(creator => creator.Name).Where(isInLog)];
-        KeepCreators(name => !isInLog(name));
-        Array.ForEach(earlier, name => Add(name, name, note: null));
-    }
+    /// <summary>Returns those of the new columns that a table's log has already without a key, so that they belong to their own names.</summary>
+    internal string[] ListTaken(TableOutline later, Func<string, bool> isInLog) =>
+    [
+        .. _added?.Where(added => added.Key != added.Value.Name && (added.Value.Note is null || later.HasAllSpellings))
+            .Select(added => added.Value.Name)
+            .Where(name => isInLog(name) && !later.Spellings.Owners.ContainsKey(name) && !later.Spellings.Names.ContainsKey(name)) ?? [],
+    ];
 
     /// <summary>Returns the spellings of a later state of the table together with the additions.</summary>
     /// <param name="later">Those spellings.</param>
@@ -165,12 +172,6 @@ public sealed class KeyNames
             Add(_spelled?.Contains(name) == true ? name : key, name, note: null);
         }
     }
-
-    /// <summary>Recognizes a row that was read from the table: it has both t and t_2, although the key t has the column t_2.</summary>
-    private bool AreColumns(IReadOnlyList<string> keys) => _table.Spellings.Names.Count > 0
-        && keys.Any(key => _table.Spellings.Names.TryGetValue(key, out string? own) && own != key && _table.Shape.Find(key) is not null
-            && !FixedColumns.IsReserved(key) && keys.Contains(own) && FindRecorded(own) is null)
-        && keys.All(key => key == ColumnName.Clean(key) || _table.Shape.Find(ColumnName.Fold(key))?.Name == key);
 
     private string Find(string key) =>
         CountAll() > 0 && FindRecorded(Shorten(key)) is { } name && !IsDeclared(key) ? name : FindByName(key);

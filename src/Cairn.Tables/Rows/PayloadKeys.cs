@@ -12,6 +12,9 @@ internal sealed class PayloadKeys(TableOutline table, KeyNames names)
     private Dictionary<string, PayloadKey>? _known;
     private OrderedDictionary<string, string>? _declared;
 
+    // The keys mean their columns only together, so a row with just the first of them needs its own look.
+    private bool _isExport;
+
     /// <summary>The types that the rows prescribe for columns which the table does not have.</summary>
     public IEnumerable<ColumnDeclaration> Declared => _declared?.Select(pair => new ColumnDeclaration(pair.Key, pair.Value)) ?? [];
 
@@ -35,7 +38,7 @@ internal sealed class PayloadKeys(TableOutline table, KeyNames names)
             same++;
         }
 
-        if (same < items.Length)
+        if (same < items.Length || (_isExport && same < _current.Count))
         {
             Replace(same, row, items);
         }
@@ -70,6 +73,7 @@ internal sealed class PayloadKeys(TableOutline table, KeyNames names)
             _raw.Add(member.KeyIn(row.Payload.Span).ToArray());
         }
 
+        _isExport = !row.HasColumnNames && names.AreColumns(_decoded);
         foreach (string name in row.HasColumnNames ? names.ResolveColumns(_decoded) : names.Resolve(_decoded))
         {
             PayloadKey key = _known?.GetValueOrDefault(name) ?? new PayloadKey(name, table.Shape.Find(name));

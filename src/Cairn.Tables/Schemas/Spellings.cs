@@ -25,7 +25,8 @@ internal sealed class Spellings
     /// <summary>Forgets the keys that created these columns. A key with a numbered column would fall back to that of another.</summary>
     public Spellings WithoutCreators(IReadOnlySet<string> columns)
     {
-        Dictionary<string, string> kept = new(Names.Where(pair => !columns.Contains(pair.Value) || ColumnName.Clean(pair.Key) != pair.Value));
+        Dictionary<string, string> kept =
+            new(Names.Where(pair => !columns.Contains(pair.Value) || ColumnName.Clean(pair.Key) != pair.Value));
         return kept.Count == Names.Count ? this : new(JsonText.EncodeText(kept), kept);
     }
 

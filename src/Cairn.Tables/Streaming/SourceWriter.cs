@@ -198,7 +198,7 @@ internal sealed class SourceWriter(SourceParts parts, SourceDefinition source, S
     {
         if (batch.SettleNames())
         {
-            await parts.Core.TryRecordSpellingsAsync(table.Id, batch.Names, batch.Kinds.ContainsKey, cancellationToken);
+            await parts.Core.TryRecordSpellingsAsync(table.Id, batch, cancellationToken);
             return true;
         }
 

@@ -30,8 +30,14 @@ public sealed class TableLoads
     internal TableLoads(TableCore core, Flusher flusher, RowIds ids) => (_core, _flusher, _ids) = (core, flusher, ids);
 
     /// <summary>Returns the rules by which the headers of a file become the columns of a table, which need not exist.</summary>
-    public async Task<KeyNames> ReadNamesAsync(string table, CancellationToken cancellationToken) =>
-        await _core.Names.FindOutlineAsync(TableName.Parse(table), cancellationToken) is { } found ? new(found) : new();
+    public async Task<KeyNames> ReadNamesAsync(string table, CancellationToken cancellationToken)
+    {
+        // The rows in the log have the first claim to the names of their columns.
+        TableName name = TableName.Parse(table);
+        return await _core.Names.FindOutlineAsync(name, cancellationToken) is null
+            ? new()
+            : new((await _flusher.FlushAllAsync(name, cancellationToken)).Outline) { MayBeExport = true };
+    }
 
     /// <summary>Makes a table keep the columns that those rules have chosen. The table is made if it does not exist.</summary>
     public async Task RecordNamesAsync(
@@ -78,7 +84,10 @@ public sealed class TableLoads
         Queue<(Task<IReadOnlyList<DataFile>> Files, ArrayBufferWriter<byte> Buffer)> writing = [];
         SerialNumbers serials = new(planned.Metadata);
         LoadReceipt receipt = await ReadPiecesAsync(
-            rows, () => new(state.Outline, _ids, filling) { Serials = serials }, PassOnAsync, cancellationToken);
+            rows,
+            () => new(state.Outline, _ids, filling) { Serials = serials, Names = new(state.Outline) { MayBeExport = true } },
+            PassOnAsync,
+            cancellationToken);
         while (writing.TryDequeue(out var last))
         {
             files.AddRange(await last.Files);
@@ -229,7 +238,8 @@ public sealed class TableLoads
         if (state.Settings.AutoColumns is { } limit)
         {
             RowShape shape = state.Outline.Shape;
-            declared = [.. declared.Where(column => shape.Find(shape.Lookup.Resolve(column.Name)) is null).Take(limit - shape.Columns.Count)];
+            declared =
+                [.. declared.Where(column => shape.Find(shape.Lookup.Resolve(column.Name)) is null).Take(limit - shape.Columns.Count)];
         }
 
         state = await _core.DeclareColumnsAsync(state, declared, cancellationToken);

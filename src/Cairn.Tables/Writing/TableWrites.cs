@@ -210,9 +210,7 @@ public sealed class TableWrites
 
         if (batch.SettleNames())
         {
-            bool isRecorded =
-                await _core.TryRecordSpellingsAsync(table.Id, batch.Names, batch.Kinds.ContainsKey, cancellationToken) is not null;
-            notes.AddRange(isRecorded ? batch.Names.Notes : []);
+            notes.AddRange(await _core.TryRecordSpellingsAsync(table.Id, batch, cancellationToken) ? batch.Names.Notes : []);
             return false;
         }
 

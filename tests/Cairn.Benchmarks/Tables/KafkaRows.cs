@@ -11,13 +11,34 @@ internal sealed class KafkaRows(TablesNode node)
 {
     // When compressed, this many rows fit into the 5 MiB that the mock keeps of each partition.
     private const int Rows = 400_000, Partitions = 8;
-    private const int Pairs = 6, PollMs = 50;
+    private const int Pairs = 6, WarmUps = 2, PollMs = 50;
     private const string Topic = "events";
 
     private static readonly (int Rows, int Clients)[] Shapes = [(1000, 8), (5000, 8), (10_000, 4)];
     private static readonly TimeSpan SourceTimeout = TimeSpan.FromMinutes(2);
 
     private int _tables;
+
+    /// <summary>Compares the source with that of another build, which is started in this folder.</summary>
+    public async Task CompareAsync(EventRows duck, string file, string folder, string program)
+    {
+        duck.Write(file, 0, Rows);
+        using MockKafka kafka = new();
+        Produce(kafka, File.ReadLines(file));
+        await using TablesNode otherNode = await TablesNode.StartAsync(Directory.CreateDirectory(folder).FullName, program);
+        node.SignInAsRoot();
+        otherNode.SignInAsRoot();
+        KafkaRows other = new(otherNode);
+        List<(Sample Ours, Sample Other)> pairs = [];
+        for (int pair = 0; pair < WarmUps + Pairs; pair++)
+        {
+            pairs.Add((await MeasureSourceAsync(kafka), await other.MeasureSourceAsync(kafka)));
+        }
+
+        pairs.RemoveRange(0, WarmUps);
+        Cost.Report($"{Rows:N0} rows from Kafka against {program}", pairs.ConvertAll(pair => (pair.Ours.Total, pair.Other.Total)));
+        TablesArea.Report("  until durable", "ms", pairs.ConvertAll(pair => (pair.Ours.DurableMs, pair.Other.DurableMs)));
+    }
 
     public async Task MeasureAsync(EventRows duck, string file)
     {

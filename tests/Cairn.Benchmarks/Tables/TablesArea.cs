@@ -18,7 +18,7 @@ internal sealed class TablesArea(string folder, EventRows duck)
     /// <param name="args">
     /// Any of queries, lookup, load, import, rows, kafka, events, folds and many (default: all), and a number: the millions
     /// of rows to query (default: 20, or 10 for events), or the minutes of many (default: 6). With clickhouse or postgresql the
-    /// queries run there too, and with --against PROGRAM the lookups and loads also run in another build. The part wide runs
+    /// queries run there too, and with --against PROGRAM lookups, loads and sources also run in another build. The part wide runs
     /// only alone, and its number is the minutes of its stream (default: 15).
     /// </param>
     public static int Run(string[] args)
@@ -34,7 +34,9 @@ internal sealed class TablesArea(string folder, EventRows duck)
             ("rows", WriteAsync),
             ("lookup", node => new IdLookups(folder, duck, other).MeasureAsync(node, given ?? 20)),
             ("import", new ParquetImports(folder, duck).MeasureAsync),
-            ("kafka", node => new KafkaRows(node).MeasureAsync(duck, area.Lines)),
+            ("kafka", node => other is null
+                ? new KafkaRows(node).MeasureAsync(duck, area.Lines)
+                : new KafkaRows(node).CompareAsync(duck, area.Lines, Path.Combine(folder, "other"), other)),
             ("events", node => new LiveEvents(folder, duck, (given ?? 10) * DayRows, args).MeasureAsync(node)),
             ("folds", area.FlushAsync), ("many", node => WriteManyAsync(node, given ?? 6)),
         ];

@@ -114,6 +114,8 @@ public sealed class ChangeEventTests : IAsyncDisposable
             $"{{'id':1}}|{Change("c", null, "{'id':1,'n':0}")}", $"{{'id':2}}|{Change("d", "{'id':2,'n':0}", null)}");
         Assert.Contains("REPLICA IDENTITY", Assert.Single(await _t.ReadReasonsAsync()));
         await _t.AssertRowsAsync("SELECT id FROM t", "0");
+        await _t.ConsumeAsync(null, $"{{'id':1}}|{Change("d", "{'id':1,'n':0,'name':'x'}", null)}");
+        await _t.AssertRowsAsync("SELECT id FROM t", "");
     }
 
     [Fact]

@@ -85,24 +85,29 @@ public sealed class KeyNameTests(SqlTables tables) : IClassFixture<SqlTables>
         Assert.Equal("1,2 1,2 ,2", await upgraded.ReadAsync($"SELECT {first}, {second} FROM {_table} ORDER BY id"));
     }
 
-    [Fact]
-    public async Task A_stray_key_does_not_take_the_column_of_another()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_stray_key_does_not_take_the_column_of_another(bool isFlushed)
     {
         await tables.WriteAsync(_table, "a - {'phone':1,'phone_2':2}");
-        await tables.Service.FlushAsync(_table, default);
+        await (isFlushed ? tables.Service.FlushAsync(_table, default) : Task.CompletedTask);
         await tables.WriteAsync(_table, "b - {'Phone':3,'phone':1}");
         Assert.Equal("1,2, 1,,3", await tables.ReadAsync($"SELECT phone, phone_2, phone_3 FROM {_table} ORDER BY id"));
     }
 
     [Theory]
-    [InlineData(1)]
+    [InlineData(1, 1, 1)]
+    [InlineData(1, 2)]
+    [InlineData(2, 1)]
     [InlineData(3)]
-    public async Task The_creator_of_a_column_keeps_it_before_the_first_flush_too(int rowsPerBatch)
+    public async Task The_creator_of_a_column_keeps_it_before_the_first_flush_too(params int[] batches)
     {
         string[] rows = ["a - {'t':1,'U':null}", "b - {'T':2}", "c - {'T':4,'t':3}"];
-        foreach (string[] batch in rows.Chunk(rowsPerBatch))
+        foreach (int count in batches)
         {
-            await tables.WriteAsync(_table, batch);
+            await tables.WriteAsync(_table, rows[..count]);
+            rows = rows[count..];
         }
 
         await tables.WriteAsync(_table, "d - {'U':6,'u':5}");
@@ -139,6 +144,16 @@ public sealed class KeyNameTests(SqlTables tables) : IClassFixture<SqlTables>
         await first.WriteAsync("t", "b - {'v':1,'V':2}");
         await second.WriteAsync("t", "c - {'V':2}");
         Assert.Equal("1, 1,2 ,2", await first.ReadAsync("SELECT v, v_2 FROM t ORDER BY id"));
+    }
+
+    [Fact]
+    public async Task Writers_on_two_nodes_that_bring_new_keys_at_once_all_succeed_and_agree()
+    {
+        MemoryBucket bucket = new(TimeProvider.System);
+        await using SqlTables first = new(bucket, options => options), second = new(bucket, options => options, new() { NodeId = "other" });
+        await Task.WhenAll(Enumerable.Range(0, 64).Select(number => Task.Run(() => (number % 2 == 0 ? first : second).WriteAsync(
+            "t", number % 3 == 0 ? $"r{number} - {{'V':1,'v':2,'Own {number}':0}}" : $"r{number} - {{'v':2,'Own {number}':0,'V':1}}"))));
+        Assert.Equal("128,64,64", await first.ReadAsync("SELECT sum(v) AS a, sum(v_2) AS b, count(*) AS c FROM t"));
     }
 
     [Theory]
