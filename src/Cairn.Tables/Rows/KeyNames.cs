@@ -122,7 +122,7 @@ public sealed class KeyNames
         }
     }
 
-    /// <summary>Returns those of the new columns that a table's log has already without a key, so that they belong to their own names.</summary>
+    /// <summary>Returns the new columns that a table's log has already without a key, so that they belong to their names.</summary>
     internal string[] ListTaken(TableOutline later, Func<string, bool> isInLog) =>
     [
         .. _added?.Where(added => added.Key != added.Value.Name && (added.Value.Note is null || later.HasAllSpellings))

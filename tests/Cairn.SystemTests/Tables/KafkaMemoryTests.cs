@@ -78,14 +78,14 @@ public sealed partial class KafkaMemoryTests
 
     private static long MeasureHeap()
     {
-        HeapInfo heap = ReadHeapInfo();
+        HeapUsage heap = ReadHeapUsage();
         return heap.MappedBytes + heap.AllocatedBytes;
     }
 
     [LibraryImport("libc", EntryPoint = "mallinfo2")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static partial HeapInfo ReadHeapInfo();
+    private static partial HeapUsage ReadHeapUsage();
 
     [StructLayout(LayoutKind.Explicit, Size = 80)]
-    private readonly record struct HeapInfo([field: FieldOffset(32)] long MappedBytes, [field: FieldOffset(56)] long AllocatedBytes);
+    private readonly record struct HeapUsage([field: FieldOffset(32)] long MappedBytes, [field: FieldOffset(56)] long AllocatedBytes);
 }

@@ -59,7 +59,7 @@ public sealed class SizeTests
         from file in Repository.ProductSources
         from method in file.Syntax.DescendantNodes().OfType<MethodDeclarationSyntax>()
         where method.ParameterList.Parameters.Count > MaxParameters
-        where !method.AttributeLists.Any(list => list.Attributes.Any(a => a.Name.ToString() == "LibraryImport"))
+        where !method.AttributeLists.Any(list => list.Attributes.Any(a => a.Name.ToString() is "LibraryImport" or "UnmanagedCallersOnly"))
         select $"{file.At(method)} {method.Identifier} takes {method.ParameterList.Parameters.Count} parameters; "
             + $"at most {MaxParameters}, then a record");
 
