@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Cairn.Admin.Calls;
 
-/// <summary>Serves the admin answers that go on until the client hangs up.</summary>
+/// <summary>Serves the admin answers that go on until the client hangs up or their work is done.</summary>
 /// <remarks>
 /// Invariants: the caller's right is checked after each piece was gathered and before it is sent. A node that leaves ends its
 /// streams, so that they do not hold up its drain. Nothing queues: the next piece is gathered when the last one was written.
@@ -24,19 +24,32 @@ public sealed class LiveStreams
     private int _open;
 
     /// <summary>Sends server-sent events with a document each, and at last the event "end" with the reason.</summary>
-    public Task<S3Error?> SendEventsAsync<T>(AdminCall call, Func<Task<T>> next, JsonTypeInfo<T> type) => SendAsync(
-        call,
-        async () => EventOf(await next(), type),
-        end =>
-        [
-            .. "event: end\n"u8,
-            .. EventOf(new AdminError(end.Code, end.Message, call.Request.RequestId), DiagnosticJson.Default.AdminError),
-        ]);
+    /// <remarks>A stream that completes with a document for which isLast is true has no event "end".</remarks>
+    public Task<S3Error?> SendEventsAsync<T>(AdminCall call, Func<Task<T>> next, JsonTypeInfo<T> type, Predicate<T>? isLast = null)
+    {
+        bool isComplete = false;
+        return SendAsync(
+            call,
+            async () =>
+            {
+                T document = await next();
+                isComplete = isLast?.Invoke(document) == true;
+                return EventOf(document, type);
+            },
+            end =>
+            [
+                .. "event: end\n"u8,
+                .. EventOf(new AdminError(end.Code, end.Message, call.Request.RequestId), DiagnosticJson.Default.AdminError),
+            ],
+            () => isComplete);
+    }
 
     /// <param name="call">The request.</param>
     /// <param name="next">Gathers the next piece. It must not be empty: writing is how a dead connection is noticed.</param>
     /// <param name="last">Says why the server ends the stream.</param>
-    public async Task<S3Error?> SendAsync(AdminCall call, Func<Task<byte[]>> next, Func<S3Error, byte[]> last)
+    /// <param name="isComplete">Returns true after the final piece. If it is null, the stream never completes.</param>
+    public async Task<S3Error?> SendAsync(
+        AdminCall call, Func<Task<byte[]>> next, Func<S3Error, byte[]> last, Func<bool>? isComplete = null)
     {
         if (RequestGuard.CheckStream(call.Request) is { } refusal)
         {
@@ -55,8 +68,8 @@ public sealed class LiveStreams
             response.Headers.CacheControl = "no-store";
             // nginx would hold events back until its buffer is full.
             response.Headers["X-Accel-Buffering"] = "no";
-            S3Error end = await RunAsync(call, next);
-            if (!response.HasStarted)
+            S3Error? end = await RunAsync(call, next, isComplete);
+            if (end is null || !response.HasStarted)
             {
                 return end;
             }
@@ -79,7 +92,7 @@ public sealed class LiveStreams
     private static byte[] EventOf<T>(T document, JsonTypeInfo<T> type) =>
         [.. "data: "u8, .. JsonSerializer.SerializeToUtf8Bytes(document, type), .. "\n\n"u8];
 
-    private static async Task<S3Error> RunAsync(AdminCall call, Func<Task<byte[]>> next)
+    private static async Task<S3Error?> RunAsync(AdminCall call, Func<Task<byte[]>> next, Func<bool>? isComplete)
     {
         try
         {
@@ -88,6 +101,11 @@ public sealed class LiveStreams
                 byte[] piece = await next();
                 await call.AuthorizeAgainAsync();
                 await WriteAsync(call, piece);
+                if (isComplete?.Invoke() == true)
+                {
+                    return null;
+                }
+
                 await Task.Delay(LiveLimits.Period, call.Request.Time, call.Cancellation);
             }
 

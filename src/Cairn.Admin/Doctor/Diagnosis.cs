@@ -49,6 +49,7 @@ internal static class Diagnosis
             SafetyAdvice.NoRedundancy or SafetyAdvice.Unknown or "keyMissing" or "healing" => "safety",
             "codeChanging" or "codeChangePaused" or "codeChangeStuck" or "codeOutgrown" => "safety",
             "diskShared" => "mounts",
+            NetworkAdvice.DriveSlow => "network",
             _ => "nodes",
         });
         return
@@ -56,7 +57,7 @@ internal static class Diagnosis
             new("safety", [.. told["safety"]]),
             new("nodes", [.. FindAway(missing, verdict), .. FindVersions(machines), .. told["nodes"]]),
             new("clocks", [.. machines.SelectMany(FindClock)]),
-            new("network", [.. machines.SelectMany(machine => FindLinks(machine, missing))]),
+            new("network", [.. machines.SelectMany(machine => FindLinks(machine, missing)), .. told["network"]]),
             new("drives", [.. told["drives"]]),
             new("mounts", [.. machines.SelectMany(MountRules.FindInMounts), .. told["mounts"]]),
             new("file systems", [.. machines.SelectMany(MountRules.FindInFileSystems)]),
@@ -107,11 +108,16 @@ internal static class Diagnosis
         where link.Value is null or > SlowLinkMs && missing.All(node => node.Node != link.Key)
         let subject = $"{machine.Node} to {link.Key}"
         select link.Value is { } ms
-            ? new Advice("linkSlow", subject, $"A round trip takes {Round(ms)} ms. Check the network and the load on both nodes.", Warn)
+            ? new Advice(
+                "linkSlow",
+                subject,
+                $"A round trip takes {Round(ms)} ms. Check the network and the load on both nodes. {NetworkAdvice.Measure}",
+                Warn)
             : new Advice(
                 "linkDown",
                 subject,
-                "Both nodes are running, but their link is down. Check the firewall and routing for the cluster port.",
+                "Both nodes are running, but their link is down. Check the firewall and routing for the cluster port. "
+                    + $"An overloaded link can also seem to be down. {NetworkAdvice.Measure}",
                 Bad);
 
     private static IEnumerable<Advice> FindLimits(MachineReport machine)

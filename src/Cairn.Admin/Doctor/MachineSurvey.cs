@@ -39,7 +39,11 @@ internal sealed class MachineSurvey(ApiParts parts, AdminServices services)
             Mounts = [.. mounts.OfType<DriveMount>()],
             UnknownMounts = [.. paths.Where((_, index) => mounts[index] is null)],
             // The doctor judges clocks itself, and names their nodes.
-            Advice = [.. own.Advice.Where(advice => advice.Code != "clock")],
+            Advice =
+            [
+                .. own.Advice.Where(advice => advice.Code != "clock"),
+                .. NetworkAdvice.FindQuarantined(reading.Cluster.Nodes, reading.Node),
+            ],
         };
     }
 

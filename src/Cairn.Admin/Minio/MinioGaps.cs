@@ -16,7 +16,7 @@ internal static class MinioGaps
         (["export-"], "'cairn backup' saves buckets with their settings. Secret keys are never exported."),
         (["import-"], "'cairn admin import' reads MinIO's exports."),
         (["healthinfo", "inspect-data", "profil"], "See 'cairn admin doctor' and 'cairn admin support-bundle'."),
-        (["speedtest"], "'cairn bench' measures the performance of a store."),
+        (["speedtest"], "'cairn bench' measures the performance of a store, and 'cairn admin network' that of its links."),
         (["metrics", "storageinfo"], "'cairn admin status' shows drives and background work."),
         (["update"], "Install the new binary, then run 'cairn admin restart'."),
     ];

@@ -2,6 +2,7 @@ using Cairn.Admin.Calls;
 using Cairn.Admin.Doctor;
 using Cairn.Admin.Live;
 using Cairn.Admin.Status;
+using Cairn.Cluster.Measurement;
 using Cairn.Cluster.Questions;
 using Cairn.Http.Tracing;
 using Cairn.Security.Identities;
@@ -26,6 +27,7 @@ public static class TopicHandlers
         parts.Store.Safety.Serve(questions);
         Topics.Advice.Answer(questions, (_, cancellationToken) => NodeExamination.RunAsync(services, parts.Time, cancellationToken));
         parts.Store.Changes.Peers.Start(questions);
+        LinkResponder.Register(questions, parts.Time);
         Topics.Trace.Answer(questions, (question, _) => new(tracer.Collect(question)));
         Topics.Log.Answer(questions, (question, _) => new(setup.Log.Find(question, node)));
         Topics.Audit.Answer(questions, audit.SearchAsync);

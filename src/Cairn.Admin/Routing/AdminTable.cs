@@ -1,6 +1,7 @@
 using Cairn.Admin.Calls;
 using Cairn.Admin.Identities;
 using Cairn.Admin.Minio;
+using Cairn.Admin.Network;
 using Cairn.Admin.Operations;
 using Cairn.Admin.Sites;
 using Cairn.Client.Admin;
@@ -27,6 +28,7 @@ public static class AdminTable
         new("GetDrive", "GET", AdminPaths.Drive, "admin:ServerInfo", GetDrive.HandleAsync) { Parameter = "id" },
         new("ReplaceDrive", "POST", AdminPaths.DriveReplacement, "admin:Heal", ReplaceDrive.HandleAsync),
         new("GetDoctor", "GET", AdminPaths.Doctor, "admin:OBDInfo", DoctorOperations.ExamineAsync),
+        new("MeasureNetwork", "POST", AdminPaths.NetworkMeasure, "admin:OBDInfo", MeasureNetwork.HandleAsync),
         new("GetHeal", "GET", AdminPaths.Heal, "admin:Heal", HealOperations.GetAsync),
         new("StartHeal", "POST", AdminPaths.Heal, "admin:Heal", HealOperations.StartAsync),
         new("ListLost", "GET", AdminPaths.Lost, "admin:Heal", LostOperations.ListAsync),

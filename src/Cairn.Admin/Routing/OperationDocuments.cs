@@ -18,6 +18,7 @@ internal static class OperationDocuments
     {
         ["ReadConflict"] = ["application/octet-stream"],
         ["GetTrace"] = ["text/event-stream"],
+        ["MeasureNetwork"] = ["text/event-stream"],
         ["GetLog"] = ["application/json", "text/event-stream"],
     };
 
@@ -47,6 +48,7 @@ internal static class OperationDocuments
             ["GetKeyUsage"] = (null, Diagnostics.KeyUsageReport, []),
             ["GetStore"] = (null, Diagnostics.StoreReport, []),
             ["GetDoctor"] = (null, Diagnostics.DoctorReport, []),
+            ["MeasureNetwork"] = (null, Diagnostics.NetworkProgress, []),
             ["GetFederation"] = (null, Sites.FederationStatus, []),
             ["ListSites"] = (null, Sites.SiteList, []),
             ["GetReplication"] = (null, Sites.ReplicationReport, []),

@@ -50,7 +50,8 @@ internal static class SafetyAdvice
             {
                 string cause = safety.SpareVoters is null
                     ? "The node does not report its health. It may be waiting for a majority of the voters."
-                    : "The node did not report its health in time. If this persists, check its load and its log.";
+                    : "The node did not report its health in time. If this persists, check its load and its log, "
+                        + "and measure its links with 'cairn admin network'.";
                 yield return new Advice(Unknown, node, cause, ClusterAdvice.Warn);
             }
         }

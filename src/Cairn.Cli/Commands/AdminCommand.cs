@@ -34,6 +34,7 @@ internal static class AdminCommand
         command.Add(SettingsCommand.Build());
         command.Add(SettingsCommand.BuildSet());
         command.Add(DoctorCommand.Build());
+        command.Add(NetworkCommand.Build());
         command.Add(SupportBundleCommand.Build());
         command.Add(RestartCommand.Build());
         command.Add(LayoutCommand.Build());

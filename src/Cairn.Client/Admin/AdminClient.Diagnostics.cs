@@ -72,6 +72,26 @@ public sealed partial class AdminClient
     public Task<DoctorReport> GetDoctorAsync(CancellationToken cancellationToken) =>
         SendAsync(Request(HttpMethod.Get, AdminPaths.Doctor), DiagnosticJson.Default.DoctorReport, cancellationToken);
 
+    /// <summary>Measures the latency and throughput between all nodes, which fills each link briefly. Requires admin:OBDInfo.</summary>
+    /// <param name="onProgress">Called about twice a second until the report is ready. It may be null.</param>
+    /// <param name="cancellationToken">Stops the measurement on all nodes.</param>
+    /// <exception cref="AdminException">MeasurementInProgress if another measurement is running.</exception>
+    public async Task<NetworkReport> MeasureNetworkAsync(Action<NetworkProgress>? onProgress, CancellationToken cancellationToken)
+    {
+        S3Request request = Request(HttpMethod.Post, AdminPaths.NetworkMeasure);
+        await foreach (NetworkProgress progress in ReadEventsAsync(request, DiagnosticJson.Default.NetworkProgress, cancellationToken))
+        {
+            if (progress.Report is { } report)
+            {
+                return report;
+            }
+
+            onProgress?.Invoke(progress);
+        }
+
+        throw new HttpRequestException("The stream ended without a report.");
+    }
+
     private static S3Request Query(string path, IEnumerable<(string Name, string Value)> query) =>
         query.Aggregate(Request(HttpMethod.Get, path), (request, parameter) => request.With(parameter.Name, parameter.Value));
 

@@ -230,6 +230,9 @@ public static class AdminPaths
     /// <summary>GET: <see cref="DoctorReport"/>.</summary>
     public const string Doctor = "doctor";
 
+    /// <summary>POST: a stream of <see cref="NetworkProgress"/>.</summary>
+    public const string NetworkMeasure = "network/measure";
+
     /// <summary>POST with ?user= or ?all=true: temporary keys that were issued until now do not count any more.</summary>
     public const string KeysRevokeSessions = "keys/revoke-sessions";
 

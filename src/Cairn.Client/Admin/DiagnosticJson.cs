@@ -11,6 +11,8 @@ namespace Cairn.Client.Admin;
 [JsonSerializable(typeof(DriveReport))]
 [JsonSerializable(typeof(KeyUsageReport))]
 [JsonSerializable(typeof(LogReport))]
+[JsonSerializable(typeof(NetworkProgress))]
+[JsonSerializable(typeof(NetworkReport))]
 [JsonSerializable(typeof(RestartReport))]
 [JsonSerializable(typeof(SettingChange))]
 [JsonSerializable(typeof(SettingsReport))]

@@ -88,6 +88,17 @@ public sealed class ClusterQuestions(string node, TimeProvider time) : INodeServ
 
     public IServiceSession Open(IServicePeer peer) => new Session(this);
 
+    /// <summary>Creates the frame of a question. The caller appends a request of the given size.</summary>
+    internal static Frame CreateRequest(string topic, int sizeBytes)
+    {
+        Frame frame = Frame.To(ServiceNumbers.Questions, Ask, 1 + topic.Length + sizeBytes);
+        new ByteWriter(frame).Text(topic);
+        return frame;
+    }
+
+    /// <summary>Returns the link to another node, or null if there is no such node.</summary>
+    internal NodeLink? FindLink(string name) => Others().FirstOrDefault(other => other.Node == name).Link;
+
     private async Task<Outcome> AskOneAsync(
         string name, NodeLink? link, string topic, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
     {
@@ -98,10 +109,8 @@ public sealed class ClusterQuestions(string node, TimeProvider time) : INodeServ
                 return await AnswerAsync(topic, request, cancellationToken).WaitAsync(cancellationToken);
             }
 
-            Frame frame = Frame.To(ServiceNumbers.Questions, Ask);
-            ByteWriter writer = new(frame);
-            writer.Text(topic);
-            writer.Raw(request.Span);
+            Frame frame = CreateRequest(topic, request.Length);
+            new ByteWriter(frame).Raw(request.Span);
             using CallReply reply = await link.CallAsync(frame, cancellationToken);
             return new Outcome(name, reply.Status, reply.Payload.ToArray());
         }

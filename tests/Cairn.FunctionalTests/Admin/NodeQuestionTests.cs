@@ -75,6 +75,16 @@ public sealed class NodeQuestionTests(S3Server server) : IDisposable
     }
 
     [Fact]
+    public async Task Measuring_the_network_needs_a_permission_and_says_that_a_single_node_has_no_links()
+    {
+        using TestUser writer = await TestUser.AddAsync(server, "readwrite");
+        Assert.Equal("AccessDenied", (await RefusalOf(writer.Admin.MeasureNetworkAsync(null, Cancellation))).Code);
+        using TestUser user = await TestUser.AddAsync(server, "diagnostics");
+        NetworkReport report = await user.Admin.MeasureNetworkAsync(null, Cancellation);
+        Assert.Equal(("This store has a single node, so there are no links to measure.", 0), (report.Summary, report.Links.Count));
+    }
+
+    [Fact]
     public async Task A_page_on_another_port_opens_no_stream_with_the_cookie()
     {
         string bucket = await server.NewBucketAsync();

@@ -21,6 +21,21 @@ public sealed class DiagnosisTests
     };
 
     [Fact]
+    public void Slow_links_suspect_nodes_and_quarantined_drives_point_to_the_measurement_of_the_network()
+    {
+        DriveStatus healthy = new() { Id = "1", State = "online", Healing = "idle" };
+        NodeStatus node = new() { Name = "b", State = "active", Drives = [healthy, healthy with { Id = "2", Aside = "lagging" }] };
+        MachineReport machine = Well with
+        {
+            RoundTripsMs = new Dictionary<string, double?> { ["b"] = 80, ["c"] = null },
+            Advice = [.. NetworkAdvice.FindQuarantined([node with { Name = "a" }, node, node with { Name = "c", IsSuspect = true }], "a")],
+        };
+        IReadOnlyList<Advice> found = Diagnosis.Compute([machine], [], [], []).Single(check => check.Name == "network").Findings;
+        Assert.Equal(["a to b", "a to c", "b drive 2"], found.Select(advice => advice.Subject));
+        Assert.All(found, advice => Assert.Contains("'cairn admin network'", advice.Message, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Each_fault_of_a_machine_is_found_once_under_its_check()
     {
         MachineReport cutOff = Well with { RoundTripsMs = new Dictionary<string, double?> { ["b"] = null } };
