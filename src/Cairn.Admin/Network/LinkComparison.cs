@@ -21,17 +21,19 @@ internal sealed class LinkComparison
     private readonly IReadOnlyDictionary<string, string> _zones;
 
     /// <param name="links">The links. Those that were not measured are ignored.</param>
+    /// <param name="baseline">The same links as they were first measured, which determine the usual costs.</param>
     /// <param name="zones">The zone of each node that has one.</param>
-    public LinkComparison(IEnumerable<NetworkLink> links, IReadOnlyDictionary<string, string> zones)
+    public LinkComparison(IEnumerable<NetworkLink> links, IEnumerable<NetworkLink> baseline, IReadOnlyDictionary<string, string> zones)
     {
         _zones = zones;
         Measured = [.. links.Where(link => link.Problem is null)];
+        NetworkLink[] usual = [.. baseline.Where(link => link.Problem is null)];
         List<SlowLink> slow = [];
         foreach (IGrouping<(string, string), NetworkLink> group in Measured.GroupBy(GetZones))
         {
             NetworkLink[] peers = group.Count() > LinksOfPair
-                ? [.. group]
-                : [.. Measured.Where(link => IsWithinZone(link) == IsWithinZone(group.First()))];
+                ? [.. usual.Where(link => GetZones(link) == group.Key)]
+                : [.. usual.Where(link => IsWithinZone(link) == IsWithinZone(group.First()))];
             UncomparedCount += peers.Length > LinksOfPair ? 0 : group.Count();
             slow.AddRange(FindSlow(group, peers, LinkMetric.Latency));
             slow.AddRange(FindSlow(group, peers, LinkMetric.Throughput));

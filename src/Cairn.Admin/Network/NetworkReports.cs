@@ -19,22 +19,25 @@ internal static class NetworkReports
         await survey.MeasureAllAsync(cancellationToken);
 
         // A link may have seemed slow because of a burst of requests, or because other pairs shared its switch or uplink.
-        LinkComparison first = new(ListLinks(survey), zones);
+        // A link can be faster alone than any was in a round, so the repeated results must not raise the baseline.
+        NetworkLink[] baseline = ListLinks(survey);
+        LinkComparison first = new(baseline, baseline, zones);
         foreach ((string from, string to) in first.Slow.Select(link => (link.From, link.To)).Distinct().Take(MaxRepeatedLinks))
         {
             await survey.MeasureAgainAsync(from, to, cancellationToken);
         }
 
-        return Compute(ListLinks(survey), survey.Skipped, zones, time.GetUtcNow());
+        return Compute(ListLinks(survey), baseline, survey.Skipped, zones, time.GetUtcNow());
     }
 
     public static NetworkReport Compute(
         IReadOnlyList<NetworkLink> links,
+        IReadOnlyList<NetworkLink> baseline,
         IReadOnlyDictionary<string, string> skipped,
         IReadOnlyDictionary<string, string> zones,
         DateTimeOffset now)
     {
-        LinkComparison comparison = new(links, zones);
+        LinkComparison comparison = new(links, baseline, zones);
         NetworkOutlier[] outliers = OutlierSearch.Find(comparison);
         HashSet<(string, string)> slow = [.. comparison.Slow.Select(link => (link.From, link.To))];
         return new NetworkReport(

@@ -36,13 +36,19 @@ public sealed class LinkSurveyTests
     });
 
     [Fact]
-    public void A_link_that_was_slow_only_for_a_moment_is_no_outlier() => SurveyedCluster.Run(async cluster =>
+    public void A_link_that_is_much_faster_when_measured_again_causes_no_outlier() => SurveyedCluster.Run(async cluster =>
     {
-        cluster.Network.Faults.SetQuality("a", "d", new LinkQuality { BytesPerSecond = 1_000_000 });
+        SetSpeed(1_000_000);
         Task<NetworkReport> measuring = cluster.MeasureAsync();
-        await cluster.World.DelayAsync(TimeSpan.FromSeconds(3));
-        cluster.Network.Faults.SetQuality("a", "d", cluster.Network.Faults.Quality);
+        await cluster.World.DelayAsync(TimeSpan.FromSeconds(4));
+        SetSpeed(50_000_000);
         Assert.Equal("No link or node is an outlier.", (await measuring).Summary);
+
+        void SetSpeed(long bytesPerSecond)
+        {
+            cluster.Network.Faults.SetQuality("a", "d", new LinkQuality { BytesPerSecond = bytesPerSecond });
+            cluster.Network.Faults.SetQuality("d", "a", new LinkQuality { BytesPerSecond = bytesPerSecond });
+        }
     });
 
     [Fact]

@@ -66,7 +66,7 @@ public sealed class OutlierTests
         NetworkLink[] links = [.. zones.Keys.SelectMany(_ => zones.Keys, (source, target) => (From: source, To: target))
             .Where(pair => pair.From != pair.To)
             .Select(pair => CreateLink(pair.From, pair.To))];
-        return NetworkReports.Compute(links, new Dictionary<string, string>(), zones, DateTimeOffset.UnixEpoch);
+        return NetworkReports.Compute(links, links, new Dictionary<string, string>(), zones, DateTimeOffset.UnixEpoch);
 
         NetworkLink CreateLink(string from, string to)
         {
