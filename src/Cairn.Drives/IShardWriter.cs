@@ -3,6 +3,9 @@ namespace Cairn.Drives;
 /// <summary>Writes one shard sequentially. Disposing the writer without sealing removes what was written.</summary>
 public interface IShardWriter : IAsyncDisposable
 {
+    /// <summary>False while an <see cref="ILinkedDrive"/> has yet to confirm the creation. Until then, writes are only queued.</summary>
+    bool IsCreated => true;
+
     /// <summary>
     /// Appends bytes, which are not durable until the seal. The caller may reuse the buffer when the call completes.
     /// </summary>

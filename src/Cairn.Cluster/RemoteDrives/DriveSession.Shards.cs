@@ -136,6 +136,7 @@ internal sealed partial class DriveSession
 
         Frame frame = Frame.Rent(FrameKind.Response, DriveReplyCodec.HeaderSize + length);
         frame.IsShardData = true;
+        frame.Flow = reader.Flow;
         DriveFault fault = DriveFault.Io;
         try
         {

@@ -81,6 +81,7 @@ internal sealed partial class DriveSession : IServiceSession
             return CallReply.Of(CallStatus.Busy);
         }
 
+        int? generation = BackgroundScope.IsActive ? null : served.Stalls.Begin();
         try
         {
             return await ServeAsync(served.Drive.At(epoch), kind, body, cancellationToken);
@@ -93,6 +94,10 @@ internal sealed partial class DriveSession : IServiceSession
         finally
         {
             served.Exit(cost);
+            if (generation is not null)
+            {
+                served.Stalls.End(generation.Value);
+            }
         }
     }
 
@@ -328,13 +333,13 @@ internal sealed partial class DriveSession : IServiceSession
 
     private void WatchStates(TimeProvider time)
     {
-        TellStates();
+        TellStates(time);
         _stateWatch!.Change(time.GetAlignedDelay(StatePeriod), Timeout.InfiniteTimeSpan);
     }
 
-    private void TellStates()
+    private void TellStates(TimeProvider time)
     {
-        ToldState[] states = _drives.States();
+        ToldState[] states = _drives.States(time);
         if (++_periodsSinceTold < PeriodsUntilToldAgain && states.AsSpan().SequenceEqual(_told))
         {
             return;
@@ -342,8 +347,13 @@ internal sealed partial class DriveSession : IServiceSession
 
         try
         {
-            Frame frame = Frame.To(ServiceNumbers.Drives, (byte)DriveCallKind.States, 17 * states.Length);
+            Frame frame = Frame.To(ServiceNumbers.Drives, (byte)DriveCallKind.States, 18 * states.Length);
             DriveReplyCodec.WriteStates(frame, states);
+            if (_peer.Version >= ProtocolRange.WithIntegrity)
+            {
+                DriveReplyCodec.WriteKeepingUp(frame, states);
+            }
+
             if (_peer.TryPost(frame))
             {
                 _told = states;

@@ -17,18 +17,22 @@ namespace Cairn.Cluster.RemoteDrives;
 /// or may not have performed the operation.
 /// Ownership: disposing the proxy only ends its use on this node. The drive itself belongs to the other node.
 /// </remarks>
-public sealed partial class RemoteDrive : IDrive
+public sealed partial class RemoteDrive : ILinkedDrive
 {
     // Allows for the fixed fields of a request: the drive, the key, ballots and flags.
     private const int RequestCapacity = 512;
 
     private static readonly LocalDriveOptions Kept = new();
 
+    // This is about as long as it takes to quarantine a drive, so a node that freezes is bypassed no later than a drive that hangs.
+    private static readonly TimeSpan ReportLifetime = TimeSpan.FromMilliseconds(700);
+
     private readonly RemoteNode _node;
     private readonly CommitGathering _commits;
     private readonly uint _laneHash;
     private volatile bool _isDisposed;
     private volatile int _state = (int)DriveState.Offline;
+    private volatile bool _isKeepingUp;
     private volatile RemoteDriveCaller? _latest;
 
     internal RemoteDrive(RemoteNode node, DriveId id)
@@ -50,6 +54,8 @@ public sealed partial class RemoteDrive : IDrive
     /// </summary>
     public DriveState State =>
         _isDisposed || !_node.Link.IsConnected ? DriveState.Offline : (DriveState)_state;
+
+    public TimeSpan RoundTrip => _node.Link.RoundTrip;
 
     internal RemoteNode Node => _node;
 
@@ -73,6 +79,8 @@ public sealed partial class RemoteDrive : IDrive
 
         return latest;
     }
+
+    public bool IsKeepingUp() => _isKeepingUp && _node.Link.WasHeardWithin(ReportLifetime);
 
     public ValueTask<DriveResult<AcceptReply>> AcceptAsync(AcceptRequest request, CancellationToken cancellationToken) =>
         AcceptAsync(request, 0, cancellationToken);
@@ -185,74 +193,6 @@ public sealed partial class RemoteDrive : IDrive
         return reply.ReadCopy(DriveReplyCodec.ReadList);
     }
 
-    public ValueTask<DriveResult<IShardWriter>> CreateShardAsync(
-        ShardId shard, long sizeHint, CancellationToken cancellationToken) =>
-        BeginShardAsync(DriveCallKind.CreateShard, shard, sizeHint, cancellationToken);
-
-    public ValueTask<DriveResult<IShardWriter>> ReplaceShardAsync(
-        ShardId shard, long size, CancellationToken cancellationToken) =>
-        BeginShardAsync(DriveCallKind.ReplaceShard, shard, size, cancellationToken);
-
-    private async ValueTask<DriveResult<IShardWriter>> BeginShardAsync(
-        DriveCallKind kind, ShardId shard, long size, CancellationToken cancellationToken)
-    {
-        if (GetBulkSession(shard.Data) is not { } session)
-        {
-            return DriveFault.Offline;
-        }
-
-        ShardHandle handle = new(this, session);
-        Frame frame = handle.Request(kind);
-        ByteWriter writer = new(frame);
-        writer.DataId(shard.Data);
-        writer.Number(Math.Max(0, size));
-        ShardLabelFields.WriteLabel(frame, shard.Label, session.Version);
-        DriveResult<long> begun = await handle.OpenAsync(
-            frame, DriveCallKind.DiscardShard, ReadLength, cancellationToken);
-        return begun.IsOk
-            ? new DriveResult<IShardWriter>(DriveFault.None, new RemoteShardWriter(handle))
-            : begun.Fault;
-    }
-
-    public async ValueTask<DriveResult<IShardReader>> OpenShardAsync(DataId data, CancellationToken cancellationToken)
-    {
-        if (GetBulkSession(data) is not { } session)
-        {
-            return DriveFault.Offline;
-        }
-
-        ShardHandle handle = new(this, session);
-        Frame frame = handle.Request(DriveCallKind.OpenShard);
-        ByteWriter writer = new(frame);
-        writer.DataId(data);
-        DriveResult<(long, ShardLabel?, bool)> opened = await handle.OpenAsync(
-            frame, DriveCallKind.CloseShard, ShardLabelFields.ReadOpened, cancellationToken);
-        (long length, ShardLabel? label, bool isProven) = opened.Value;
-        return opened.IsOk
-            ? new DriveResult<IShardReader>(DriveFault.None, new RemoteShardReader(handle, length, label, isProven))
-            : opened.Fault;
-    }
-
-    public async ValueTask<DriveResult<IShardHold>> HoldShardsAsync(
-        IReadOnlyList<DataId> data, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(data);
-        cancellationToken.ThrowIfCancellationRequested();
-        if (GetBulkSession(data.Count == 0 ? default : data[0]) is not { } session)
-        {
-            return DriveFault.Offline;
-        }
-
-        ShardHandle handle = new(this, session);
-        Frame frame = handle.Request(DriveCallKind.HoldShards, DataId.Size * data.Count);
-        DriveRequestCodec.WriteDataIds(frame, data);
-        DriveResult<DataId[]> held = await handle.OpenAsync(
-            frame, DriveCallKind.ReleaseShards, RegisterFields.DataIds, cancellationToken);
-        return held.IsOk
-            ? new DriveResult<IShardHold>(DriveFault.None, new RemoteShardHold(handle, [.. held.Value]))
-            : held.Fault;
-    }
-
     public async ValueTask<DriveFault> RestoreInlineAsync(
         RegisterKey key, ShardId id, ReadOnlyMemory<byte> shard, CancellationToken cancellationToken)
     {
@@ -267,29 +207,6 @@ public sealed partial class RemoteDrive : IDrive
         DriveRequestCodec.WriteInlineChecksum(frame, shard.Span);
         ShardLabelFields.WriteLabel(frame, id.Label, session.Version);
         return await CallForFaultAsync(session, frame, cancellationToken);
-    }
-
-    public async ValueTask<DriveFault> AdmitLostShardAsync(DataId data, long size, CancellationToken cancellationToken)
-    {
-        if (GetBulkSession(data) is not { } session)
-        {
-            return DriveFault.NotFound;
-        }
-
-        Frame frame = Request(DriveCallKind.AdmitLostShard, 0);
-        ByteWriter writer = new(frame);
-        writer.DataId(data);
-        writer.Number(size);
-        return await TryCallForFaultAsync(session, frame, cancellationToken);
-    }
-
-    public async ValueTask<DriveFault> DropShardAsync(DataId data, CancellationToken cancellationToken)
-    {
-        // Use the shard's bulk lane, so that this call stays in order with the other operations on it.
-        Frame frame = Request(DriveCallKind.DropShard, 0);
-        ByteWriter writer = new(frame);
-        writer.DataId(data);
-        return await TryCallForFaultAsync(GetBulkSession(data), frame, cancellationToken);
     }
 
     public async ValueTask<DriveFault> SetBucketGateAsync(BucketGate gate, CancellationToken cancellationToken)
@@ -418,7 +335,7 @@ public sealed partial class RemoteDrive : IDrive
         DriveReply reply = DriveReply.Of(await session.CallAsync(request, cancellationToken));
         if (reply.State is { } state && tellings == _node.Tellings && _node.Link.IsConnected)
         {
-            NoteTold(new ToldState(Id, state));
+            NoteState(state);
         }
 
         return reply;
@@ -433,20 +350,19 @@ public sealed partial class RemoteDrive : IDrive
 
     internal void NoteTold(ToldState told)
     {
-        bool isChanged = _state != (int)told.State;
-        _state = (int)told.State;
+        _isKeepingUp = told.IsKeepingUp;
+        NoteState(told.State);
+    }
+
+    private void NoteState(DriveState state)
+    {
+        bool isChanged = _state != (int)state;
+        _state = (int)state;
         if (isChanged)
         {
             Changed?.Invoke(this);
         }
     }
-
-    private static long ReadLength(ref ByteReader reader) => reader.Number();
-
-    /// <summary>A drive's shards are spread over the bulk lanes, but all calls for one shard share a lane.</summary>
-    /// <remarks>The lowest byte alone would not spread them, because concurrent uploads share it.</remarks>
-    private LinkSession? GetBulkSession(DataId data) =>
-        _node.Link.Session(LinkLane.Bulk, _laneHash ^ (uint)((data.Random ^ (data.Random >> 32)) & uint.MaxValue));
 
     private ValueTask<DriveReply> TryCallAsync(LinkSession? session, Frame request, CancellationToken cancellationToken)
     {

@@ -106,7 +106,9 @@ public sealed class RemoteNode
         }
 
         ByteReader reader = MessageFormat.Reader(message);
-        Dictionary<DriveId, ToldState> told = DriveReplyCodec.ReadStates(ref reader).ToDictionary(state => state.Drive);
+        ToldState[] states = DriveReplyCodec.ReadStates(ref reader);
+        DriveReplyCodec.ReadKeepingUp(ref reader, states);
+        Dictionary<DriveId, ToldState> told = states.ToDictionary(state => state.Drive);
         RemoteDrive[] drives;
         Interlocked.Increment(ref _tellings);
         lock (_gate)

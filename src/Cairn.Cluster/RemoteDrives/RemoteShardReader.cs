@@ -3,6 +3,7 @@ using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
 using Cairn.Primitives.Codecs;
+using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.RemoteDrives;
 
@@ -11,16 +12,34 @@ namespace Cairn.Cluster.RemoteDrives;
 /// Failure: the reader is bound to the connection that opened it. After that connection ends, reads return Offline.
 /// Concurrency: any number of reads may run at once.
 /// </remarks>
-internal sealed class RemoteShardReader(ShardHandle handle, long length, ShardLabel? label, bool isProven) : IShardReader
+internal sealed class RemoteShardReader(ShardHandle handle) : IShardReader
 {
     private bool _isDisposed;
     private long _limit = long.MaxValue;
 
-    public long Length => length;
+    /// <summary>Until the shard is open, reads are sent without a check of their range.</summary>
+    public long Length { get; private set; } = long.MaxValue;
 
-    public ShardLabel? Label => label;
+    public ShardLabel? Label { get; private set; }
 
-    public bool IsProven => isProven;
+    public bool IsProven { get; private set; }
+
+    /// <summary>Sends the request to open the shard before it returns, so that reads can follow it at once.</summary>
+    public async ValueTask<DriveResult<IShardReader>> OpenAsync(DataId data, CancellationToken cancellationToken)
+    {
+        Frame frame = handle.Request(DriveCallKind.OpenShard);
+        ByteWriter writer = new(frame);
+        writer.DataId(data);
+        DriveResult<(long, ShardLabel?, bool)> opened = await handle.OpenAsync(
+            frame, DriveCallKind.CloseShard, ShardLabelFields.ReadOpened, cancellationToken);
+        if (!opened.IsOk)
+        {
+            return opened.Fault;
+        }
+
+        (Length, Label, IsProven) = opened.Value;
+        return this;
+    }
 
     public void LimitReadAhead(long offset) => Volatile.Write(ref _limit, offset);
 

@@ -2,6 +2,7 @@ using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
 using Cairn.Primitives.Codecs;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Cluster.RemoteDrives;
 
@@ -17,16 +18,41 @@ namespace Cairn.Cluster.RemoteDrives;
 /// </remarks>
 internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
 {
-    private const int MinChunkCost = 8 << 10;
+    private const int InitialWindowBytes = 1 << 20;
+    private const int MaxWindowBytes = 16 << 20;
 
+    private readonly TransferWindow _window = new(
+        new WindowLimits(handle.Options.WindowBytes, InitialWindowBytes, MaxWindowBytes),
+        handle.Options.SpareMemory,
+        handle.Node.Time,
+        () => handle.Node.Link.RoundTrip);
+
+    private readonly FrameFlow _flow = new();
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _abandoned = new();
     private TaskCompletionSource? _room;
     private long _sent;
-    private int _unconfirmed;
     private DriveFault _fault;
+    private volatile bool _isCreated;
     private bool _isSealed;
     private bool _isDisposed;
+
+    public bool IsCreated => _isCreated;
+
+    /// <summary>Sends the request to create or replace the shard before it returns, so that chunks can follow it at once.</summary>
+    public async ValueTask<DriveResult<IShardWriter>> CreateAsync(
+        DriveCallKind kind, ShardId shard, long size, CancellationToken cancellationToken)
+    {
+        Frame frame = handle.Request(kind);
+        ByteWriter writer = new(frame);
+        writer.DataId(shard.Data);
+        writer.Number(Math.Max(0, size));
+        ShardLabelFields.WriteLabel(frame, shard.Label, handle.Version);
+        DriveResult<long> created = await handle.OpenAsync(
+            frame, DriveCallKind.DiscardShard, static (ref ByteReader reader) => reader.Number(), cancellationToken);
+        _isCreated = created.IsOk;
+        return created.IsOk ? this : created.Fault;
+    }
 
     public ValueTask<DriveFault> WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) =>
         WriteAsync([bytes], cancellationToken);
@@ -48,20 +74,19 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
             for (int start = 0; start < total; start += maxSize)
             {
                 int size = Math.Min(maxSize, total - start);
-                DriveFault fault = await WaitForRoomAsync(handle.Options.WindowBytes - CostOf(size), cancellationToken);
-                if (fault != DriveFault.None)
+                if (await WaitForRoomAsync(size, cancellationToken) is not { } admission)
                 {
-                    return fault;
+                    break;
                 }
 
-                Send(runs, start, size);
+                Send(runs, start, size, admission);
             }
 
             return Fault;
         }
         catch (OperationCanceledException)
         {
-            Fail(DriveFault.Timeout);
+            Confirm(DriveFault.Timeout);
             throw;
         }
     }
@@ -77,6 +102,7 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
         // The seal is sent without waiting for the chunks. The other node applies it once all of them have been
         // written.
         Frame frame = handle.Request(DriveCallKind.SealShard);
+        frame.Flow = _flow;
         ByteWriter writer = new(frame);
         writer.Number(_sent);
         if (checksum is { } expected)
@@ -119,20 +145,22 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
         }
     }
 
-    /// <summary>
-    /// Waits until at most the given number of bytes are unacknowledged, or until the shard has failed. Returns the
-    /// fault, if any.
-    /// </summary>
-    private async ValueTask<DriveFault> WaitForRoomAsync(int most, CancellationToken cancellationToken)
+    /// <summary>Waits until the window admits a chunk. Returns null if the shard has failed.</summary>
+    private async ValueTask<TransferWindow.Admission?> WaitForRoomAsync(int size, CancellationToken cancellationToken)
     {
         while (true)
         {
             TaskCompletionSource room;
             lock (_gate)
             {
-                if (_fault != DriveFault.None || _unconfirmed == 0 || _unconfirmed <= most)
+                if (_fault != DriveFault.None)
                 {
-                    return _fault;
+                    return null;
+                }
+
+                if (_window.TryAdmit(size) is { } admission)
+                {
+                    return admission;
                 }
 
                 room = _room = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -144,49 +172,57 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
 
     // The caller may reuse its buffer when this returns. The method is synchronous so that a failure to copy a chunk
     // fails the write.
-    private void Send(IReadOnlyList<ReadOnlyMemory<byte>> runs, int start, int size)
+    private void Send(IReadOnlyList<ReadOnlyMemory<byte>> runs, int start, int size, TransferWindow.Admission admission)
     {
-        Frame frame = handle.Request(DriveCallKind.WriteShard, size);
-        frame.IsShardData = true;
-        ByteWriter writer = new(frame);
-        writer.Number(_sent);
-        foreach (ReadOnlyMemory<byte> run in runs)
+        try
         {
-            writer.Raw(run.Span[Math.Clamp(start, 0, run.Length)..Math.Clamp(start + size, 0, run.Length)]);
-            start -= run.Length;
-        }
+            Frame frame = handle.Request(DriveCallKind.WriteShard, size);
+            frame.IsShardData = true;
+            frame.Flow = _flow;
+            ByteWriter writer = new(frame);
+            writer.Number(_sent);
+            foreach (ReadOnlyMemory<byte> run in runs)
+            {
+                writer.Raw(run.Span[Math.Clamp(start, 0, run.Length)..Math.Clamp(start + size, 0, run.Length)]);
+                start -= run.Length;
+            }
 
-        _sent += size;
-        lock (_gate)
+            _sent += size;
+            _ = SendAsync(frame, admission);
+        }
+        catch
         {
-            _unconfirmed += CostOf(size);
+            admission.Dispose();
+            throw;
         }
-
-        _ = SendAsync(frame, CostOf(size));
     }
 
-    private async Task SendAsync(Frame frame, int cost)
+    private async Task SendAsync(Frame frame, TransferWindow.Admission admission)
     {
         DriveFault fault;
         try
         {
             fault = await handle.CallForFaultAsync(frame, _abandoned.Token);
+            admission.NoteArrival();
         }
         catch (Exception failure) when (failure is OperationCanceledException or OutOfMemoryException)
         {
             fault = DriveFault.Timeout;
         }
+        finally
+        {
+            admission.Dispose();
+        }
 
-        Confirm(cost, fault);
+        Confirm(fault);
     }
 
-    private void Confirm(int cost, DriveFault fault)
+    private void Confirm(DriveFault fault)
     {
         TaskCompletionSource? room;
         bool isFirstFault;
         lock (_gate)
         {
-            _unconfirmed -= cost;
             isFirstFault = _fault == DriveFault.None && fault != DriveFault.None;
             _fault = isFirstFault ? fault : _fault;
             room = _room;
@@ -201,10 +237,4 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
             handle.Close(DriveCallKind.DiscardShard);
         }
     }
-
-    private void Fail(DriveFault fault) => Confirm(0, fault);
-
-    // Returns how much of the window a chunk uses. Small chunks are charged a minimum, because each message has
-    // overhead.
-    private static int CostOf(int size) => Math.Max(size, MinChunkCost);
 }

@@ -19,6 +19,9 @@ internal sealed class ServedDrive(IDrive drive, long maxBytes)
 
     public IDrive Drive => drive;
 
+    /// <summary>Watches the calls of clients. Those of background work wait by design.</summary>
+    public StallDetector Stalls { get; } = new();
+
     /// <summary>
     /// Admits a call, or returns false if a limit is reached. After a successful call, the caller must call Exit.
     /// </summary>

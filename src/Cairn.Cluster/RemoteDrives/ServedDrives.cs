@@ -41,8 +41,8 @@ public sealed class ServedDrives
         return null;
     }
 
-    internal ToldState[] States() =>
-        [.. _drives.Select(served => new ToldState(served.Drive.Id, served.Drive.State))];
+    internal ToldState[] States(TimeProvider time) =>
+        [.. _drives.Select(served => new ToldState(served.Drive.Id, served.Drive.State, !served.Stalls.Check(time)))];
 
     private ServedDrive[] Wrap(IEnumerable<IDrive> drives) => [.. drives.Select(drive => new ServedDrive(drive, _maxBytes))];
 }

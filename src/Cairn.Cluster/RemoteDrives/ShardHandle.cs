@@ -16,6 +16,8 @@ internal sealed class ShardHandle(RemoteDrive drive, LinkSession session)
 
     public RemoteDriveOptions Options => drive.Node.Options;
 
+    public RemoteNode Node => drive.Node;
+
     /// <summary>The wire version of the session.</summary>
     public byte Version => session.Version;
 

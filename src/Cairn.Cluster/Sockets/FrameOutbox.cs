@@ -11,6 +11,7 @@ namespace Cairn.Cluster.Sockets;
 /// calls in flight, this takes a third of the CPU time of writing each frame immediately.
 /// Small frames in one write are sealed (encrypted) together as a bundle, once the peer is known to support bundles.
 /// This saves a fixed cost of about a microsecond per seal at both ends.
+/// Frames with a flow take turns behind all others, and their senders wait until it is their turn.
 /// Invariants: frames are sealed in the order in which they are written. The queue exceeds its size limit by less than
 /// one frame. Senders that wait for space keep their order, because a receiver that reads ahead stalls on a frame that is overtaken.
 /// Concurrency: thread-safe. Only one write runs at a time.
@@ -28,6 +29,9 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
 
     // It is empty unless the queue is full.
     private readonly LinkedList<Waiter> _waiting = [];
+
+    // A waiter that was canceled stays here until its turn.
+    private readonly FairQueue<Waiter> _turns = new();
 
     // Only the writer uses this list. It seals frames outside the lock, so that senders do not wait for the encryption.
     private readonly List<Frame> _taken = [];
@@ -47,8 +51,8 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
     /// <returns>False when the connection has ended.</returns>
     public async ValueTask<bool> SendAsync(Frame frame, CancellationToken cancellationToken)
     {
-        LinkedListNode<Waiter>? node = null;
-        while (node is null)
+        Waiter? waiter = null;
+        while (waiter is null)
         {
             if (TryQueue(frame))
             {
@@ -63,12 +67,12 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
                     return false;
                 }
 
-                node = _queuedBytes < maxQueuedBytes ? null : _waiting.AddLast(new Waiter(frame));
+                waiter = HasSpaceFor(frame) ? null : AddWaiter(frame);
             }
         }
 
-        await using CancellationTokenRegistration registration = cancellationToken.Register(() => Abandon(node, cancellationToken));
-        return await node.Value.Task;
+        await using CancellationTokenRegistration registration = cancellationToken.Register(() => Abandon(waiter, cancellationToken));
+        return await waiter.Task;
     }
 
     /// <summary>
@@ -105,8 +109,12 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
 
             foreach (Waiter waiter in _waiting)
             {
-                waiter.Frame.Dispose();
-                waiter.SetResult(false);
+                waiter.Refuse();
+            }
+
+            while (_turns.Count > 0)
+            {
+                _turns.Take().Refuse();
             }
 
             _waiting.Clear();
@@ -118,15 +126,32 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
         }
     }
 
-    private void Abandon(LinkedListNode<Waiter> node, CancellationToken cancellationToken)
+    // A write is in progress whenever anything is queued, so a frame of a flow cannot overtake its predecessor.
+    private bool HasSpaceFor(Frame frame) => frame.Flow is null ? _queuedBytes < maxQueuedBytes : !_isWriting;
+
+    private Waiter AddWaiter(Frame frame)
+    {
+        Waiter waiter = new(frame);
+        if (frame.Flow is { } flow)
+        {
+            _turns.Add(waiter, waiter.Bytes, flow);
+        }
+        else
+        {
+            waiter.Node = _waiting.AddLast(waiter);
+        }
+
+        return waiter;
+    }
+
+    private void Abandon(Waiter waiter, CancellationToken cancellationToken)
     {
         lock (_gate)
         {
-            if (node.List is not null)
+            if (waiter.TrySetCanceled(cancellationToken))
             {
-                _waiting.Remove(node);
-                node.Value.Frame.Dispose();
-                node.Value.SetCanceled(cancellationToken);
+                waiter.Node?.List!.Remove(waiter.Node);
+                waiter.Frame.Dispose();
             }
         }
     }
@@ -135,7 +160,7 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
     {
         lock (_gate)
         {
-            if (_isEnded || _queuedBytes >= maxQueuedBytes)
+            if (_isEnded || !HasSpaceFor(frame))
             {
                 return false;
             }
@@ -216,6 +241,15 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
                 _queuedBytes += waiter.Frame.Bytes.Length;
                 waiter.SetResult(true);
             }
+
+            while (_queue.Count == 0 && _turns.TryPeek(out Waiter? turn) && (length == 0 || length + turn.Bytes + TagSize <= BatchBytes))
+            {
+                if (_turns.Take().TrySetResult(true))
+                {
+                    _taken.Add(turn.Frame);
+                    length += turn.Bytes + TagSize;
+                }
+            }
         }
 
         return length;
@@ -282,7 +316,7 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
     {
         lock (_gate)
         {
-            if (_queue.Count > 0)
+            if (_queue.Count > 0 || _turns.Count > 0)
             {
                 return false;
             }
@@ -342,5 +376,18 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
     private sealed class Waiter(Frame frame) : TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously)
     {
         public Frame Frame => frame;
+
+        public int Bytes { get; } = frame.Bytes.Length;
+
+        /// <summary>The place among the senders that wait for space. It is null for a frame with a flow.</summary>
+        public LinkedListNode<Waiter>? Node { get; set; }
+
+        public void Refuse()
+        {
+            if (TrySetResult(false))
+            {
+                frame.Dispose();
+            }
+        }
     }
 }

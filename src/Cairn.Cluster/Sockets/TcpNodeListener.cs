@@ -152,7 +152,7 @@ public sealed class TcpNodeListener : INodeListener
         StreamConnection? connection = null;
         try
         {
-            socket.NoDelay = true;
+            NodeSockets.Configure(socket);
             SecuredStream secured = await _security.AcceptAsync(new NetworkStream(socket, ownsSocket: true), timeout.Token);
 
             // Release the slot, so that an authenticated connection is never evicted for a new one. The budget of file

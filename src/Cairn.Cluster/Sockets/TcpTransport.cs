@@ -15,7 +15,8 @@ public sealed class TcpTransport(ClusterSecurity security, TcpOptions options) :
         {
             // This fails if the process has run out of file descriptors. That is temporary, so it is handled like any
             // other connection failure.
-            socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+            socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            NodeSockets.Configure(socket);
             IPAddress[] found = await ResolveAsync(address, cancellationToken);
             await socket.ConnectAsync(found, address.Port, cancellationToken);
             NetworkStream stream = new(socket, ownsSocket: true);

@@ -66,6 +66,9 @@ public sealed class Frame : IBufferWriter<byte>, IDisposable
     /// </summary>
     public bool IsShardData { get; internal set; }
 
+    /// <summary>The flow in which the frame takes turns on a busy connection. A frame without one goes first. This is not sent.</summary>
+    internal FrameFlow? Flow { get; set; }
+
     public int PayloadLength => _length - HeaderSize;
 
     public ReadOnlyMemory<byte> Payload => _buffer.Memory[HeaderSize.._length];

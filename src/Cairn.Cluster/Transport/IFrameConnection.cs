@@ -2,8 +2,9 @@ namespace Cairn.Cluster.Transport;
 
 /// <summary>One connection to one node, which carries frames in both directions.</summary>
 /// <remarks>
-/// Invariants: a frame arrives complete and unaltered. Over sockets, frames also arrive in order and only once. The
-/// layers above do not rely on that, so a simulated network may lose, duplicate and reorder them.
+/// Invariants: a frame arrives complete and unaltered. Over sockets, frames also arrive only once and in order, except
+/// that a frame with a flow can be overtaken by any frame of another flow or of none. The layers above do not rely on that, so a
+/// simulated network may lose, duplicate and reorder them.
 /// Concurrency: any thread may send, but only one caller may receive.
 /// Failure: a broken connection ends, and the sender cannot tell which of its last frames arrived.
 /// </remarks>

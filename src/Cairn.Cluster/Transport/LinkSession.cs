@@ -14,6 +14,8 @@ namespace Cairn.Cluster.Transport;
 /// </remarks>
 internal sealed class LinkSession : IAsyncDisposable
 {
+    private const long NotPinged = long.MinValue;
+
     private readonly IFrameConnection _connection;
     private readonly TransportParts _parts;
     private readonly Action<Frame> _onMessage;
@@ -23,6 +25,8 @@ internal sealed class LinkSession : IAsyncDisposable
     private ulong _lastHandle;
     private bool _isEnded;
     private long _heardAt;
+    private long _pingedAt = NotPinged;
+    private long _roundTripTicks;
 
     private LinkSession(
         IFrameConnection connection, TransportParts parts, Action<Frame> onMessage, NodeIdentity peer, byte version)
@@ -39,6 +43,12 @@ internal sealed class LinkSession : IAsyncDisposable
 
     /// <summary>The wire version that both ends use.</summary>
     public byte Version { get; }
+
+    /// <summary>The time that the last ping took, or zero before the first.</summary>
+    public TimeSpan RoundTrip => new(Volatile.Read(ref _roundTripTicks));
+
+    /// <summary>The time since the last frame arrived.</summary>
+    public TimeSpan Silence => _parts.Time.GetElapsedTime(Volatile.Read(ref _heardAt));
 
     /// <summary>(1) Performs the handshake. Takes ownership of the connection, even if the handshake fails.</summary>
     /// <exception cref="TransportException">
@@ -161,13 +171,22 @@ internal sealed class LinkSession : IAsyncDisposable
         return _connection.TrySend(message);
     }
 
+    /// <summary>Sends a ping, unless the last one still awaits its response.</summary>
+    public void Probe()
+    {
+        if (Volatile.Read(ref _pingedAt) == NotPinged)
+        {
+            Ping();
+        }
+    }
+
     /// <summary>(2) Receives until the connection ends.</summary>
     /// <exception cref="TransportException">The peer violated the protocol.</exception>
     public async Task RunAsync()
     {
         TimeSpan period = _parts.Options.PingPeriod;
         using ITimer pinger = _parts.Time.CreateTimer(
-            static session => ((LinkSession)session!).Ping(), this, _parts.Time.GetAlignedDelay(period), period);
+            static session => ((LinkSession)session!).Watch(), this, _parts.Time.GetAlignedDelay(period), period);
         try
         {
             while (await _connection.ReceiveAsync(CancellationToken.None) is { } frame)
@@ -233,31 +252,44 @@ internal sealed class LinkSession : IAsyncDisposable
                 }
 
                 break;
+            case FrameKind.Pong:
+                frame.Dispose();
+                if (Interlocked.Exchange(ref _pingedAt, NotPinged) is not NotPinged and var pingedAt)
+                {
+                    Volatile.Write(ref _roundTripTicks, _parts.Time.GetElapsedTime(pingedAt).Ticks);
+                }
+
+                break;
             default:
                 frame.Dispose();
                 break;
         }
     }
 
-    private void Ping()
+    private void Watch()
     {
-        TimeSpan silence = _parts.Time.GetElapsedTime(Volatile.Read(ref _heardAt));
-        if (silence >= _parts.Options.SilenceLimit)
+        if (Silence >= _parts.Options.SilenceLimit)
         {
             _parts.Scheduler.Start(() => _connection.DisposeAsync().AsTask());
         }
         else
         {
-            try
-            {
-                // Ping even while frames are arriving. The peer also watches for silence, and would hear nothing from a
-                // node that only receives.
-                _connection.TrySend(Frame.Rent(FrameKind.Ping));
-            }
-            catch (OutOfMemoryException)
-            {
-                // An exception in a timer would end the process. The next period tries again.
-            }
+            // Ping even while frames are arriving. The peer also watches for silence, and would hear nothing from a
+            // node that only receives.
+            Ping();
+        }
+    }
+
+    private void Ping()
+    {
+        try
+        {
+            Interlocked.CompareExchange(ref _pingedAt, _parts.Time.GetTimestamp(), NotPinged);
+            _connection.TrySend(Frame.Rent(FrameKind.Ping));
+        }
+        catch (OutOfMemoryException)
+        {
+            // An exception in a timer would end the process. The next period tries again.
         }
     }
 }

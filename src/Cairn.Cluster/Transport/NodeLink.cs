@@ -69,6 +69,9 @@ public sealed class NodeLink : IAsyncDisposable
     /// <summary>Whether the last attempt to connect reached a node whose release is too old.</summary>
     public bool IsPeerUnsupported { get; private set; }
 
+    /// <summary>The time that the last ping on the first call lane took, or zero if it is not known.</summary>
+    internal TimeSpan RoundTrip => Session(LinkLane.Calls)?.RoundTrip ?? TimeSpan.Zero;
+
     /// <summary>Starts connecting, and keeps reconnecting until the link is disposed. Call Subscribe first.</summary>
     public void Start() => Array.ForEach(_lanes, lane => lane.Start());
 
@@ -142,6 +145,18 @@ public sealed class NodeLink : IAsyncDisposable
         {
             await lane.DisposeAsync();
         }
+    }
+
+    /// <summary>Returns whether a frame has arrived within the given time. A link that is falling silent is pinged.</summary>
+    internal bool WasHeardWithin(TimeSpan limit)
+    {
+        TimeSpan silence = _lanes.Min(static lane => lane.Session?.Silence ?? TimeSpan.MaxValue);
+        if (silence >= limit / 4)
+        {
+            Session(LinkLane.Calls)?.Probe();
+        }
+
+        return silence < limit;
     }
 
     /// <summary>Returns the session of the first lane of a kind.</summary>

@@ -1,6 +1,8 @@
 using Cairn.Drives.Registers;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Commit.Listing;
+using Cairn.Objects.Layout;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 
@@ -9,9 +11,10 @@ namespace Cairn.Objects.Buckets;
 /// <summary>Drops uploads that have ended, and parts whose upload has.</summary>
 /// <remarks>
 /// The upload goes first: from then on it has ended for everybody, and what a crash leaves of its parts is found by
-/// their upload being gone. Dropping a part drops its data unless a version refers to it.
+/// their upload being gone. A request therefore need not wait for the parts. Dropping a part drops its data unless a version
+/// refers to it.
 /// </remarks>
-internal sealed class UploadRemover(RegisterQuorum registers)
+internal sealed class UploadRemover(StoreEngine engine)
 {
     /// <summary>Removals under way at once: enough to share fsyncs, few enough not to crowd out requests.</summary>
     private const int AtOnce = 32;
@@ -19,19 +22,23 @@ internal sealed class UploadRemover(RegisterQuorum registers)
     public static RegisterDraft Removal { get; } = new() { Slot = VersionId.Null, IsRemoval = true };
 
     /// <summary>Ends an upload that has become an object. What cannot be dropped now is dropped by the next start.</summary>
-    public async ValueTask EndAsync(HeldUpload upload)
+    /// <param name="upload">The upload.</param>
+    /// <param name="awaitsParts">The caller waits until the parts are dropped too.</param>
+    public async ValueTask EndAsync(HeldUpload upload, bool awaitsParts)
     {
-        ObjectResult<RegisterValue> removed = await registers.WriteAsync(
-            upload.Register, Removal, CancellationToken.None);
-        if (removed.Error == ObjectError.None)
+        ObjectResult<RegisterValue> removed = await engine.Quorum.WriteAsync(upload.Register, Removal, CancellationToken.None);
+        if (removed.Error == ObjectError.None && awaitsParts)
         {
             await RemovePartsAsync(upload, CancellationToken.None);
         }
+        else if (removed.Error == ObjectError.None)
+        {
+            StartRemovingParts(upload);
+        }
     }
 
-    public ValueTask<ObjectError> RemovePartsAsync(HeldUpload upload, CancellationToken cancellationToken) =>
-        RemovePartsAsync(
-            upload.Bucket, RegisterNames.UploadName(upload.Key, upload.UploadId), cancellationToken);
+    /// <summary>Drops the parts of an upload that has ended, in the background. What is left is dropped by the next start.</summary>
+    public void StartRemovingParts(HeldUpload upload) => engine.Background.Start(stopping => RemovePartsAsync(upload, stopping).AsTask());
 
     /// <param name="bucket">The bucket.</param>
     /// <param name="upload">The upload's name.</param>
@@ -49,6 +56,10 @@ internal sealed class UploadRemover(RegisterQuorum registers)
             : await RemoveRangeAsync(RegisterSpace.Parts, bucket, default, cancellationToken);
     }
 
+    private ValueTask<ObjectError> RemovePartsAsync(HeldUpload upload, CancellationToken cancellationToken) =>
+        RemovePartsAsync(upload.Bucket, RegisterNames.UploadName(upload.Key, upload.UploadId), cancellationToken);
+
+    // A prefix is the name of one upload, whose parts lie in its partition.
     private async ValueTask<ObjectError> RemoveRangeAsync(
         RegisterSpace space, BucketId bucket, ReadOnlyMemory<byte> prefix, CancellationToken cancellationToken)
     {
@@ -59,9 +70,10 @@ internal sealed class UploadRemover(RegisterQuorum registers)
             Prefix = prefix,
             Limit = ListLimits.WalkEntries,
         };
+        int? partition = prefix.IsEmpty ? null : StoreLayout.PartitionOf(RegisterKey.Of(RegisterSpace.Uploads, bucket, prefix.Span));
         while (true)
         {
-            ObjectResult<RegisterPage> rows = await registers.ListAsync(request, cancellationToken);
+            ObjectResult<RegisterPage> rows = await engine.Quorum.ListAsync(request, partition, cancellationToken);
             if (rows.Error != ObjectError.None)
             {
                 return rows.Error;
@@ -92,7 +104,7 @@ internal sealed class UploadRemover(RegisterQuorum registers)
         for (int i = 0; i < rows.Length; i++)
         {
             RegisterKey register = RegisterKey.Of(space, bucket, rows[i].Name.Span);
-            removals[i] = registers.WriteAsync(register, Removal, cancellationToken).AsTask();
+            removals[i] = engine.Quorum.WriteAsync(register, Removal, cancellationToken).AsTask();
         }
 
         foreach (ObjectResult<RegisterValue> removed in await Task.WhenAll(removals))

@@ -22,6 +22,9 @@ internal sealed class ClientGuard(TimeProvider time, Func<double> countClients)
     /// <summary>After this much work, it costs little to let all workers come to a halt.</summary>
     private const int MinWorkUnits = 1024;
 
+    /// <summary>On a slow link, that much work takes too long. After <see cref="LongRun"/>, this much is enough.</summary>
+    private const int MinSlowWorkUnits = 32;
+
     /// <summary>Harmless work runs at least this many times as long as it pauses.</summary>
     private const int HarmlessRuns = 16;
 
@@ -36,6 +39,8 @@ internal sealed class ClientGuard(TimeProvider time, Func<double> countClients)
 
     /// <summary>Pauses begin at multiples of this time of day, so that all nodes pause together.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
+
+    private static readonly TimeSpan LongRun = TimeSpan.FromSeconds(5);
 
     /// <summary>This covers several time slices of the operating system.</summary>
     private static readonly TimeSpan MinQuiet = TimeSpan.FromMilliseconds(100);
@@ -152,7 +157,8 @@ internal sealed class ClientGuard(TimeProvider time, Func<double> countClients)
 
     private void EndRun(Counts now)
     {
-        if (time.GetElapsedTime(_run.At, now.At) < Tick / 2)
+        TimeSpan run = time.GetElapsedTime(_run.At, now.At);
+        if (run < Tick / 2)
         {
             return;
         }
@@ -164,7 +170,7 @@ internal sealed class ClientGuard(TimeProvider time, Func<double> countClients)
         }
         else if (now.Clients - _run.Clients >= MinClientUnits
             && time.GetElapsedTime(_advanced.At, now.At) < Tick
-            && now.Work - _run.Work >= (_limit is null ? MinWorkUnits : 1))
+            && now.Work - _run.Work >= (_limit is not null ? 1 : run < LongRun ? MinWorkUnits : MinSlowWorkUnits))
         {
             _pause = now;
             _quiet = now;

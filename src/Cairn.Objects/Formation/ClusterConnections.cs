@@ -80,7 +80,7 @@ public sealed class ClusterConnections : IAsyncDisposable
                 Options = new() { CallLanes = sizing.CountCallLanes(peers), BulkLanes = sizing.CountBulkLanes(peers) },
             };
             NodeLink link = new(formation.Topology.AddressOf(other), port.Transport, sized) { Name = other };
-            return new RemoteNode(link, time, new RemoteDriveOptions { WindowBytes = memory.ShardWindowBytes });
+            return new RemoteNode(link, time, new() { WindowBytes = memory.ShardWindowBytes, SpareMemory = memory.Windows });
         }
 
         RemoteNode?[] others =

@@ -31,4 +31,7 @@ public sealed record CompleteRequest
     public Action<CompletionFault>? Refused { get; init; }
 
     public WriteQuota Quota { get; init; }
+
+    /// <summary>The upload, if the same request has already read it.</summary>
+    public FoundUpload? Found { get; init; }
 }

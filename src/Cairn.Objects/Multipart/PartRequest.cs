@@ -15,4 +15,7 @@ public sealed record PartRequest(BucketRef Bucket, string Key, string UploadId, 
     public CustomerKey? CustomerKey { get; init; }
 
     public WriteQuota Quota { get; init; }
+
+    /// <summary>The upload, if the same request has already read it.</summary>
+    public FoundUpload? Found { get; init; }
 }

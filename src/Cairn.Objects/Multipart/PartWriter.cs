@@ -35,7 +35,9 @@ internal sealed class PartWriter(
 
         BucketId id = bucket.Value.Id;
         (string key, string uploadId, int partNumber) = (request.Key, request.UploadId, request.Number);
-        ObjectResult<HeldUpload> upload = await uploads.ReadAsync(id, key, uploadId, cancellationToken);
+        ObjectResult<HeldUpload> upload = request.Found is { } found && found.Is(id, key, uploadId)
+            ? found.Held
+            : await uploads.ReadAsync(id, key, uploadId, cancellationToken);
         if (!upload.IsOk)
         {
             return upload.Error;

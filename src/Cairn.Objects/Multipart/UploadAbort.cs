@@ -38,8 +38,7 @@ internal sealed class UploadAbort(
                 : await WithdrawAsync(upload.Value);
             if (error == ObjectError.None)
             {
-                // The abort has happened; parts that cannot be dropped now are dropped by the next start.
-                await remover.RemovePartsAsync(upload.Value, CancellationToken.None);
+                remover.StartRemovingParts(upload.Value);
                 return ObjectError.None;
             }
 

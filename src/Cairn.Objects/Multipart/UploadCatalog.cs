@@ -4,12 +4,14 @@ using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Commit.Listing;
+using Cairn.Objects.Layout;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Objects.Writes;
 using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Multipart;
 
@@ -120,55 +122,74 @@ internal sealed class UploadCatalog(
 
     /// <summary>Parts behind a number, in order; more than limit are not returned.</summary>
     public async ValueTask<ObjectResult<List<HeldPart>>> ReadPartsAsync(
-        HeldUpload upload, int after, int limit, CancellationToken cancellationToken)
+        HeldUpload upload, int after, int limit, CancellationToken cancellationToken) =>
+        Decode(upload, await ListPartsAsync(upload.Bucket, upload.Key, upload.UploadId, after, limit, cancellationToken));
+
+    /// <summary>Reads an upload, its parts and its object in one round trip.</summary>
+    public async ValueTask<ObjectResult<CompletionInputs>> ReadInputsAsync(
+        BucketId bucket, string key, string uploadId, CancellationToken cancellationToken)
     {
-        List<HeldPart> parts = [];
-        bool isSealed = upload.Record.Fields.Encryption is not null;
-        byte[] prefix = RegisterNames.UploadName(upload.Key, upload.UploadId);
-        byte[]? from = after >= ushort.MaxValue ? null
-            : RegisterNames.OfPart(upload.Bucket, upload.Key, upload.UploadId, after + 1).Name.ToArray();
+        if (!VersionId.TryParse(uploadId, out VersionId start) || start.IsNull)
+        {
+            return ObjectError.NoSuchUpload;
+        }
+
+        Task<ObjectResult<HeldUpload>> reading = ReadAsync(bucket, key, uploadId, cancellationToken).AsTask();
+        Task<ObjectResult<List<RegisterRow>>> parts = ListPartsAsync(bucket, key, uploadId, 0, int.MaxValue, cancellationToken).AsTask();
+        Task<ObjectResult<ResolvedRegister>> current =
+            registers.ReadAsync(RegisterNames.OfObject(bucket, key), slot: null, withInline: false, cancellationToken).AsTask();
+        await parts.WithoutThrowing();
+        await current.WithoutThrowing();
+        ObjectResult<HeldUpload> upload = await reading;
+        return upload.IsOk ? new CompletionInputs(upload.Value, Decode(upload.Value, await parts), await current) : upload.Error;
+    }
+
+    /// <summary>As ObjectKeys.KeepAsync, before the upload becomes a version.</summary>
+    public ValueTask<ObjectError> KeepKeyAsync(HeldUpload upload) => keys.KeepAsync(upload.Object, upload.Record.Fields.Encryption);
+
+    private async ValueTask<ObjectResult<List<RegisterRow>>> ListPartsAsync(
+        BucketId bucket, string key, string uploadId, int after, int limit, CancellationToken cancellationToken)
+    {
+        List<RegisterRow> parts = [];
+        byte[] prefix = RegisterNames.UploadName(key, uploadId);
+        int partition = StoreLayout.PartitionOf(RegisterNames.OfUpload(bucket, key, uploadId));
+        byte[]? from = after >= ushort.MaxValue ? null : RegisterNames.OfPart(bucket, key, uploadId, after + 1).Name.ToArray();
         while (from is not null && parts.Count < limit)
         {
             ListRequest request = new()
             {
                 Space = RegisterSpace.Parts,
-                Bucket = upload.Bucket,
+                Bucket = bucket,
                 Prefix = prefix,
                 From = from,
-                Limit = Math.Min(limit - parts.Count, ListLimits.WalkEntries),
+                Limit = Math.Min(limit - parts.Count, ListLimits.MostEntries),
             };
-            ObjectResult<RegisterPage> rows = await registers.ListAsync(request, cancellationToken);
-            if (rows.Error != ObjectError.None)
+            ObjectResult<RegisterPage> page = await registers.ListAsync(request, partition, cancellationToken);
+            if (!page.IsOk)
             {
-                return rows.Error;
+                return page.Error;
             }
 
-            foreach (RegisterRow row in rows.Value!.Rows)
-            {
-                RegisterValue value = row.Values[0];
-                int number = RegisterNames.ParsePartNumber(row.Name.Span);
-                if (RecordFormat.TryDecode(value, PartRecordCodec.Decode) is { } record)
-                {
-                    parts.Add(HeldPart.Of(number, value.Birth, record, isSealed));
-                }
-                else
-                {
-                    losses.Suspect(RegisterKey.Of(RegisterSpace.Parts, upload.Bucket, row.Name.Span), value.Slot);
-                    parts.Add(HeldPart.OfUnparsable(number, value.Birth));
-                }
-
-                from = RegisterNames.After(row.Name.Span);
-            }
-
-            if (rows.Value.IsEnd)
-            {
-                break;
-            }
+            parts.AddRange(page.Value.Rows);
+            from = page.Value.IsEnd ? null : parts.Count == 0 ? from : RegisterNames.After(parts[^1].Name.Span);
         }
 
         return parts;
     }
 
-    /// <summary>As ObjectKeys.KeepAsync, before the upload becomes a version.</summary>
-    public ValueTask<ObjectError> KeepKeyAsync(HeldUpload upload) => keys.KeepAsync(upload.Object, upload.Record.Fields.Encryption);
+    private ObjectResult<List<HeldPart>> Decode(HeldUpload upload, ObjectResult<List<RegisterRow>> rows) =>
+        rows.IsOk ? rows.Value.ConvertAll(row => Decode(upload, row)) : rows.Error;
+
+    private HeldPart Decode(HeldUpload upload, RegisterRow row)
+    {
+        RegisterValue value = row.Values[0];
+        int number = RegisterNames.ParsePartNumber(row.Name.Span);
+        if (RecordFormat.TryDecode(value, PartRecordCodec.Decode) is { } record)
+        {
+            return HeldPart.Of(number, value.Birth, record, isSealed: upload.Record.Fields.Encryption is not null);
+        }
+
+        losses.Suspect(RegisterKey.Of(RegisterSpace.Parts, upload.Bucket, row.Name.Span), value.Slot);
+        return HeldPart.OfUnparsable(number, value.Birth);
+    }
 }

@@ -20,7 +20,8 @@ namespace Cairn.Objects.Multipart;
 /// the clock learns every version that was acknowledged before; (4) U: Open -> Completing, with a new attempt (a fresh
 /// ballot), referring to the data of all parts of the plan; (5) O: a mutation that, with O promised to it, reads U
 /// again and goes on only if U still is Completing in this attempt; it evaluates the condition and accepts the version,
-/// which refers to the same data; (6) remove U, then the parts; (7) answer.
+/// which refers to the same data; (6) remove U; (7) answer, and remove the parts. The reads of (1) to (3) are sent together: if
+/// one of them is outdated by then, (4) or (5) fails.
 /// A completion or abort that finds U in Completing or Withdrawing first makes that attempt's outcome certain
 /// (UploadWithdrawal) and then either answers with the version or goes on as if U had always been open.
 ///
@@ -81,25 +82,28 @@ internal sealed class UploadCompletion(
 
         for (int attempt = 0; attempt < MostAttempts; attempt++)
         {
-            ObjectResult<HeldUpload> upload = await uploads.ReadAsync( // (1)
-                bucket.Value.Id, request.Key, request.UploadId, cancellationToken);
-            if (upload.Error == ObjectError.NoSuchUpload)
+            ObjectResult<CompletionInputs> inputs = // (1)
+                attempt == 0 && request.Found is { Inputs: { } known } && request.Found.Is(bucket.Value.Id, request.Key, request.UploadId)
+                    ? known
+                    : await uploads.ReadInputsAsync(bucket.Value.Id, request.Key, request.UploadId, cancellationToken);
+            if (inputs.Error == ObjectError.NoSuchUpload)
             {
                 return await RepeatAsync(request, await withdrawal.FindFinishedAsync(bucket.Value, request, cancellationToken));
             }
 
-            if (!upload.IsOk)
+            if (!inputs.IsOk)
             {
-                return upload.Error;
+                return inputs.Error;
             }
 
-            ObjectResult<PutReceipt> outcome = upload.Value.Record.State == UploadState.Open
-                ? await TryCompleteAsync(bucket.Value, upload.Value, request, cancellationToken)
-                : await WithdrawAsync(bucket.Value, upload.Value, request);
+            HeldUpload upload = inputs.Value.Upload;
+            ObjectResult<PutReceipt> outcome = upload.Record.State == UploadState.Open
+                ? await TryCompleteAsync(bucket.Value, inputs.Value, request, cancellationToken)
+                : await WithdrawAsync(bucket.Value, upload, request);
             if (outcome.Error != ObjectError.Conflict)
             {
                 // Again after the commit, as for a put.
-                await uploads.KeepKeyAsync(upload.Value);
+                await uploads.KeepKeyAsync(upload);
                 return outcome.IsOk
                     ? outcome
                     : await buckets.ExplainAsync(bucket.Value, outcome.Error, cancellationToken);
@@ -110,10 +114,9 @@ internal sealed class UploadCompletion(
     }
 
     private async ValueTask<ObjectResult<PutReceipt>> TryCompleteAsync(
-        BucketDescription bucket, HeldUpload upload, CompleteRequest request, CancellationToken cancellationToken)
+        BucketDescription bucket, CompletionInputs inputs, CompleteRequest request, CancellationToken cancellationToken)
     {
-        ObjectResult<List<HeldPart>> parts = await uploads.ReadPartsAsync( // (2)
-            upload, after: 0, int.MaxValue, cancellationToken);
+        (HeldUpload upload, ObjectResult<List<HeldPart>> parts, _) = inputs; // (2)
         if (!parts.IsOk)
         {
             return parts.Error;
@@ -140,7 +143,8 @@ internal sealed class UploadCompletion(
             await RecodeParts(upload, planned.Value, cancellationToken);
         }
 
-        ObjectResult<RegisterValue?> before = await writes.CheckAsync(bucket, upload.Key, request.Condition, cancellationToken); // (3)
+        ObjectResult<RegisterValue?> before = // (3)
+            await writes.CheckAsync(bucket, upload.Key, request.Condition, inputs.Object, cancellationToken);
         ObjectError error = before.IsOk ? await uploads.KeepKeyAsync(upload) : before.Error;
         if (error != ObjectError.None)
         {
@@ -331,7 +335,9 @@ internal sealed class UploadCompletion(
         if (written.Error == ObjectError.None)
         {
             Check.Invariant(written.Value is not null);
-            await remover.EndAsync(upload); // (6)
+
+            // (6) Storage limits count parts too, so the writer's next part could be refused while these still exist.
+            await remover.EndAsync(upload, awaitsParts: request.Quota is not { AccountBytes: 0, KeyBytes: 0 });
             return Descriptions.Receipt(written.Value, plan, bucket.ShowsVersions()); // (7)
         }
 

@@ -8,11 +8,20 @@ namespace Cairn.Objects.Multipart;
 /// <summary>Describes uploads and their parts.</summary>
 internal sealed class UploadReader(BucketCatalog buckets, UploadCatalog uploads, ObjectKeys keys)
 {
-    public async ValueTask<ObjectResult<UploadDescription>> GetAsync(
+    public async ValueTask<ObjectResult<FoundUpload>> GetAsync(
         BucketRef bucketRef, string key, string uploadId, CancellationToken cancellationToken)
     {
         ObjectResult<HeldUpload> upload = await FindAsync(bucketRef, key, uploadId, cancellationToken);
-        return upload.IsOk ? Describe(upload.Value) : upload.Error;
+        return upload.IsOk ? new FoundUpload(Describe(upload.Value), upload.Value) : upload.Error;
+    }
+
+    public async ValueTask<ObjectResult<FoundUpload>> GetForCompletionAsync(
+        BucketRef bucketRef, string key, string uploadId, CancellationToken cancellationToken)
+    {
+        ObjectResult<BucketDescription> bucket = await buckets.FindAsync(bucketRef, cancellationToken);
+        ObjectResult<CompletionInputs> inputs =
+            bucket.IsOk ? await uploads.ReadInputsAsync(bucket.Value.Id, key, uploadId, cancellationToken) : bucket.Error;
+        return inputs.IsOk ? new FoundUpload(Describe(inputs.Value.Upload), inputs.Value.Upload) { Inputs = inputs.Value } : inputs.Error;
     }
 
     public async ValueTask<ObjectResult<PartPage>> ListPartsAsync(

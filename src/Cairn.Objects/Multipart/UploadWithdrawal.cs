@@ -19,11 +19,10 @@ namespace Cairn.Objects.Multipart;
 /// its promise is older than (2), which went through only above it; if after, it stops.
 /// Failure: each step may be repeated by anyone who finds U in this state.
 /// </remarks>
-internal sealed class UploadWithdrawal(RegisterQuorum registers)
+internal sealed class UploadWithdrawal(RegisterQuorum registers, UploadRemover remover)
 {
     private readonly KeyVersions _versions = new(registers);
     private readonly UploadRegisters _uploads = new(registers);
-    private readonly UploadRemover _remover = new(registers);
 
     /// <summary>The answer to a completion that had succeeded before.</summary>
     /// <returns>NoSuchUpload when the upload became an object of other parts.</returns>
@@ -87,7 +86,7 @@ internal sealed class UploadWithdrawal(RegisterQuorum registers)
 
         if (version is not null)
         {
-            await _remover.EndAsync(upload);
+            await remover.EndAsync(upload, awaitsParts: true);
             return version;
         }
 

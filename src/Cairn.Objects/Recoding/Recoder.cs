@@ -1,5 +1,6 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
+using Cairn.Objects.Buckets;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Data;
@@ -226,7 +227,7 @@ internal sealed class Recoder(StoreEngine engine)
         if (await engine.FollowAsync(upload.Record.Attempt, CancellationToken.None)
             && engine.Clock.Next().Time - upload.Record.Attempt.Time > engine.Options.OperationDeadline)
         {
-            await new UploadWithdrawal(engine.Quorum).WithdrawAsync(upload);
+            await new UploadWithdrawal(engine.Quorum, new UploadRemover(engine)).WithdrawAsync(upload);
         }
     }
 

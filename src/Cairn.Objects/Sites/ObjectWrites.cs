@@ -70,9 +70,18 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records, Slot
     /// <summary>Checks a condition ahead of its write, which decides again. It saves work for a write that would be refused.</summary>
     /// <returns>The current version, if any; or why the condition fails, ReadQuorumLost or SiteQuorumLost.</returns>
     public async ValueTask<ObjectResult<RegisterValue?>> CheckAsync(
-        BucketDescription bucket, string key, WriteCondition? condition, CancellationToken cancellationToken)
+        BucketDescription bucket, string key, WriteCondition? condition, CancellationToken cancellationToken) =>
+        await CheckAsync(bucket, key, condition, await ReadCurrentAsync(bucket, key, cancellationToken), cancellationToken);
+
+    /// <summary>Does the same with a read of the register that the same request has already made.</summary>
+    public async ValueTask<ObjectResult<RegisterValue?>> CheckAsync(
+        BucketDescription bucket,
+        string key,
+        WriteCondition? condition,
+        ObjectResult<ResolvedRegister> known,
+        CancellationToken cancellationToken)
     {
-        ObjectResult<RegisterValue?> here = await CheckHereAsync();
+        ObjectResult<RegisterValue?> here = Evaluate(known);
         if (here.IsOk || condition is null)
         {
             return here.Error == ObjectError.RecordDamaged ? default : here;
@@ -80,12 +89,12 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records, Slot
 
         // This site may not have the version yet that another one has answered for. Admission merges what the voters know.
         ObjectResult<IWriteVoters?> admitted = await AdmitAsync(new SlotName(bucket.Name, key, VersionId.Null), cancellationToken);
-        return !admitted.IsOk ? admitted.Error : admitted.Value is null ? here : await CheckHereAsync();
+        return !admitted.IsOk ? admitted.Error
+            : admitted.Value is null ? here
+            : Evaluate(await ReadCurrentAsync(bucket, key, cancellationToken));
 
-        async ValueTask<ObjectResult<RegisterValue?>> CheckHereAsync()
+        ObjectResult<RegisterValue?> Evaluate(ObjectResult<ResolvedRegister> read)
         {
-            ObjectResult<ResolvedRegister> read = await engine.Quorum.ReadAsync(
-                RegisterNames.OfObject(bucket.Id, key), slot: null, withInline: false, cancellationToken);
             ObjectError error = read.IsOk ? Conditions.Evaluate(condition, read.Value.Current) : read.Error;
             return error == ObjectError.None ? new ObjectResult<RegisterValue?>(error, read.Value!.Current) : error;
         }
@@ -131,6 +140,10 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records, Slot
             ? removal with { Vector = VectorOf(own, present, fields.Lineage) }
             : removal with { IsPurged = true, SeenLocks = fields.Lineage.Amended.RankLocks(fields) };
     }
+
+    private ValueTask<ObjectResult<ResolvedRegister>> ReadCurrentAsync(
+        BucketDescription bucket, string key, CancellationToken cancellationToken) =>
+        engine.Quorum.ReadAsync(RegisterNames.OfObject(bucket.Id, key), slot: null, withInline: false, cancellationToken);
 
     private ValueTask<ObjectResult<IWriteVoters?>> AdmitAsync(SlotName name, CancellationToken cancellationToken) =>
         Guard?.AdmitAsync(name, cancellationToken) ?? default;

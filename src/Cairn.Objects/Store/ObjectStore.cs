@@ -76,7 +76,7 @@ public sealed class ObjectStore : IAsyncDisposable
         _engine = engine;
         RegisterQuorum registers = engine.Quorum;
         DataStore data = engine.Data;
-        UploadRemover uploadRemover = new(registers);
+        UploadRemover uploadRemover = new(engine);
         _catalog = new BucketCatalog(registers, engine.Environment, parts.Peers) { Losses = engine.Losses };
         _requirement = new VersionRequirement(engine, parts.Register);
         engine.TryAllowFallbacksAsync = token => _requirement.TryImposeAsync(ProtocolRange.WithRecovery, token);
@@ -107,7 +107,11 @@ public sealed class ObjectStore : IAsyncDisposable
         KeyVersions versions = new(registers);
         _origins = new OriginWriter(registers, writes, versions, _buckets, _requirement, engine.Clock, engine.Environment.Time);
         ExtraParity parity = new(engine, _requirement);
-        _writer = new(writes, data, _buckets, _keys, _origins, _requirement, quotas, engine.Clock) { Parity = parity };
+        _writer = new(writes, data, _buckets, _keys, _origins, _requirement, quotas, engine.Clock)
+        {
+            Parity = parity,
+            MaxUncheckedBytes = parts.Peers is null ? -1 : engine.Options.InlineShardLimit,
+        };
         _remover = new VersionRemover(writes, _buckets, engine.Environment.Time);
         _copier = new VersionCopier(writes, _buckets, _reader, _writer, _keys, _requirement);
         _changer = new VersionChanger(writes, _buckets);
@@ -119,7 +123,7 @@ public sealed class ObjectStore : IAsyncDisposable
         _uploadLister = new UploadLister(registers, _catalog, engine.Losses);
 
         _uploads = new UploadCatalog(registers, engine.Clock, _origins, _buckets, _keys, _requirement, engine.Losses);
-        UploadWithdrawal withdrawal = new(registers);
+        UploadWithdrawal withdrawal = new(registers, uploadRemover);
         _uploadReader = new UploadReader(_catalog, _uploads, _keys);
         _parts = new PartWriter(registers, data, _buckets, _uploads, _keys, quotas) { Parity = parity };
         _completion = new UploadCompletion(writes, engine.Clock, _origins, _buckets, _uploads, withdrawal, uploadRemover, quotas)
@@ -131,6 +135,7 @@ public sealed class ObjectStore : IAsyncDisposable
         _abort = new UploadAbort(_buckets, _uploads, withdrawal, uploadRemover);
         _sweep = new CrashSweep(engine, _bucketRemoval, new UploadSweep(registers, _uploads, uploadRemover));
         MasterKeys = parts.MasterKeys;
+        Batches = new BatchWorkers(engine.Environment.Sizing);
         Transfers = new TransferMemory(engine, hasOtherNodes: parts.Peers is not null);
         _bays = parts.Bays;
         _extraParity = new ExtraParityWatch(engine, _requirement, parts.Peers, parts.Marks?.Bays ?? []);
@@ -343,7 +348,12 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <returns>As DescribeAsync; the delete marker is in the reader's description.</returns>
     public ValueTask<ObjectResult<ObjectReader>> OpenAsync(
         BucketRef bucket, string key, VersionId? version, CancellationToken cancellationToken) =>
-        _reader.OpenAsync(bucket, key, version, cancellationToken);
+        _reader.OpenAsync(bucket, key, version, select: null, known: null, cancellationToken);
+
+    /// <summary>Does the same for one range, which spares the drives all other parts and saves a round trip.</summary>
+    public ValueTask<ObjectResult<ObjectReader>> OpenAsync(
+        BucketRef bucket, string key, VersionId? version, RangeSelector select, CancellationToken cancellationToken) =>
+        _reader.OpenAsync(bucket, key, version, select, known: null, cancellationToken);
 
     /// <summary>
     /// Deletes the given version. Without one, deletes the null version of an unversioned bucket, or else adds a delete marker.
@@ -427,9 +437,14 @@ public sealed class ObjectStore : IAsyncDisposable
         _uploads.CreateAsync(request, checksum, checksumType, cancellationToken);
 
     /// <summary>Returns an upload, so that the caller knows its checksum algorithm before it reads a part.</summary>
-    public ValueTask<ObjectResult<UploadDescription>> GetUploadAsync(
+    public ValueTask<ObjectResult<FoundUpload>> GetUploadAsync(
         BucketRef bucket, string key, string uploadId, CancellationToken cancellationToken) =>
         _uploadReader.GetAsync(bucket, key, uploadId, cancellationToken);
+
+    /// <summary>Does the same, and reads what a completion needs in the same round trip.</summary>
+    public ValueTask<ObjectResult<FoundUpload>> GetUploadForCompletionAsync(
+        BucketRef bucket, string key, string uploadId, CancellationToken cancellationToken) =>
+        _uploadReader.GetForCompletionAsync(bucket, key, uploadId, cancellationToken);
 
     /// <summary>Stores a part, replacing an earlier one with that number (1 to 10,000, checked by the caller).</summary>
     /// <returns>Also CustomerKeyRequired, CustomerKeyWrong, CustomerKeyNotUsed and MasterKeyMissing.</returns>
@@ -495,6 +510,8 @@ public sealed class ObjectStore : IAsyncDisposable
 
     /// <summary>Estimates the memory that reads and writes need.</summary>
     public TransferMemory Transfers { get; }
+
+    public BatchWorkers Batches { get; }
 
     /// <summary>The layout that this node currently uses.</summary>
     public StoreLayout Layout => _engine.Layout;

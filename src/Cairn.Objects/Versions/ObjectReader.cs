@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using Cairn.Drives.Registers;
 using Cairn.Objects.Engine.Data;
 
 namespace Cairn.Objects.Versions;
@@ -11,13 +12,13 @@ namespace Cairn.Objects.Versions;
 /// </remarks>
 public sealed class ObjectReader : IAsyncDisposable
 {
-    private readonly ObjectDataReader? _data;
-
-    internal ObjectReader(ObjectDescription description, IReadOnlyList<ObjectPart> parts, ObjectDataReader? data)
+    internal ObjectReader(ObjectDescription description, RegisterKey register, FoundVersion version, ObjectDataReader? data)
     {
         Description = description;
-        Parts = parts;
-        _data = data;
+        Parts = description.PartCount == 0 ? [] : new PartTable(version.Value, description.PartCount);
+        Register = register;
+        Version = version;
+        Data = data;
     }
 
     public ObjectDescription Description { get; }
@@ -25,7 +26,15 @@ public sealed class ObjectReader : IAsyncDisposable
     /// <summary>The parts of a multipart object, in order; empty for a single put.</summary>
     public IReadOnlyList<ObjectPart> Parts { get; }
 
+    internal RegisterKey Register { get; }
+
+    internal FoundVersion Version { get; }
+
+    /// <summary>Null if the version has no pieces.</summary>
+    internal ObjectDataReader? Data { get; }
+
     /// <summary>Writes a range of the object's bytes; flushes as it goes, and waits for a slow reader.</summary>
+    /// <remarks>If a <see cref="ReadRange"/> was selected, this must be that range, or lie within a scattered one.</remarks>
     /// <param name="destination">Not completed by this call.</param>
     /// <param name="offset">0..Size.</param>
     /// <param name="length">Bytes; offset + length &lt;= Size.</param>
@@ -33,15 +42,16 @@ public sealed class ObjectReader : IAsyncDisposable
     /// <returns>False when whoever reads them has gone away.</returns>
     public ValueTask<bool> CopyToAsync(
         PipeWriter destination, long offset, long length, CancellationToken cancellationToken) =>
-        length == 0 || _data is null
+        length == 0 || Data is null
             ? ValueTask.FromResult(true)
-            : _data.CopyToAsync(destination, offset, length, cancellationToken);
+            : Data.CopyToAsync(destination, offset, length, cancellationToken);
 
     /// <summary>Sets a callback that runs once, as soon as the first bytes of a large, unencrypted object have been verified.</summary>
-    public void WhenStreaming(Func<Task> start) => _data?.OnStreaming = start;
+    public void WhenStreaming(Func<Task> start) => Data?.OnStreaming = start;
 
     /// <summary>Call this before reading bytes that will be stored again: a read then fails if they change in memory.</summary>
-    public void CheckReads() => _data?.IsChecked = true;
+    /// <remarks>If a range is selected, its selector must make this call, because the reading begins right afterward.</remarks>
+    public void CheckReads() => Data?.IsChecked = true;
 
-    public ValueTask DisposeAsync() => _data?.DisposeAsync() ?? ValueTask.CompletedTask;
+    public ValueTask DisposeAsync() => Data?.DisposeAsync() ?? ValueTask.CompletedTask;
 }

@@ -31,8 +31,19 @@ internal sealed class VersionReader(RegisterQuorum registers, DataStore data, Bu
                 found.Error, Descriptions.Of(key, held, bucket.Value.ShowsVersions()));
     }
 
+    /// <summary>Finds a version and takes hold of its data. Dispose the reader.</summary>
+    /// <remarks>
+    /// A writer may supersede the version between the two, and drives then drop its data: what is current by now is
+    /// found and opened instead. Data that cannot be had although its version stands is told by the first read.
+    /// </remarks>
+    /// <param name="bucketRef">The bucket.</param>
+    /// <param name="key">The key.</param>
+    /// <param name="version">The version, or null for the current one.</param>
+    /// <param name="select">Chooses the bytes to hold. Without it, all are held.</param>
+    /// <param name="known">The version as the same request has already found it, if it has.</param>
+    /// <param name="cancellationToken">Leaves nothing open.</param>
     public async ValueTask<ObjectResult<ObjectReader>> OpenAsync(
-        BucketRef bucketRef, string key, VersionId? version, CancellationToken cancellationToken)
+        BucketRef bucketRef, string key, VersionId? version, RangeSelector? select, ObjectReader? known, CancellationToken cancellationToken)
     {
         ObjectResult<BucketDescription> bucket = await buckets.FindAsync(bucketRef, cancellationToken);
         if (!bucket.IsOk)
@@ -41,62 +52,39 @@ internal sealed class VersionReader(RegisterQuorum registers, DataStore data, Bu
         }
 
         RegisterKey register = RegisterNames.OfObject(bucket.Value.Id, key);
-        (ObjectResult<FoundVersion> found, ObjectDataReader? bytes) = await OpenAsync(register, version, cancellationToken);
-        if (found.Value is not { } held)
+        ObjectResult<FoundVersion> found =
+            known?.Register == register ? known.Version : await FindAsync(register, version, withData: true, cancellationToken);
+        for (int opening = 1; found.Value is { } held; opening++)
         {
-            return found.Error;
-        }
-
-        ObjectDescription description = Descriptions.Of(key, held, bucket.Value.ShowsVersions());
-        IReadOnlyList<ObjectPart> parts = description.PartCount == 0
-            ? []
-            : new PartTable(held.Value, description.PartCount);
-        return new ObjectResult<ObjectReader>(found.Error, new ObjectReader(description, parts, bytes));
-    }
-
-    /// <summary>Finds a version and takes hold of its data. Dispose the reader; null when there are no bytes.</summary>
-    /// <remarks>
-    /// A writer may supersede the version between the two, and drives then drop its data: what is current by now is
-    /// found and opened instead. Data that cannot be had although its version stands is told by the first read.
-    /// </remarks>
-    public async ValueTask<(ObjectResult<FoundVersion> Found, ObjectDataReader? Bytes)> OpenAsync(
-        RegisterKey register, VersionId? version, CancellationToken cancellationToken)
-    {
-        ObjectResult<FoundVersion> found = await FindAsync(register, version, withData: true, cancellationToken);
-        for (int opening = 1; ; opening++)
-        {
-            if (!found.IsOk || found.Value.Record.Pieces.Count == 0)
-            {
-                return (found, null);
-            }
-
             // The reader gets its key through what it was opened with.
-            ObjectResult<FoundVersion> opened = found;
-            RegisterValue value = found.Value.Value;
-            ObjectDataReader bytes = data.Open(register, value, found.Value.Record.Pieces, found.Value.Encryption);
+            ObjectDataReader? bytes =
+                held.Record.Pieces.Count == 0 ? null : data.Open(register, held.Value, held.Record.Pieces, held.Encryption);
+            ObjectReader reader = new(Descriptions.Of(key, held, bucket.Value.ShowsVersions()), register, held, bytes);
             bool isHandedOn = false;
             try
             {
-                isHandedOn = opening == MostOpenings || await bytes.TryHoldAsync(cancellationToken);
+                isHandedOn = !found.IsOk || await TryHoldAsync(reader, select, cancellationToken) || opening == MostOpenings;
                 if (!isHandedOn)
                 {
                     found = await FindAsync(register, version, withData: true, cancellationToken);
-                    isHandedOn = found.IsOk && found.Value.Value.Ballot == value.Ballot;
+                    isHandedOn = found.IsOk && found.Value.Value.Ballot == held.Value.Ballot;
                 }
 
                 if (isHandedOn)
                 {
-                    return (opened, bytes);
+                    return new ObjectResult<ObjectReader>(found.Error, reader);
                 }
             }
             finally
             {
                 if (!isHandedOn)
                 {
-                    await bytes.DisposeAsync();
+                    await reader.DisposeAsync();
                 }
             }
         }
+
+        return found.Error;
     }
 
     /// <returns>
@@ -122,5 +110,14 @@ internal sealed class VersionReader(RegisterQuorum registers, DataStore data, Bu
         FoundVersion found = new(value, record) { Encryption = keys.Find(register, record.Fields) };
         return !found.Record.IsDeleteMarker ? found : new ObjectResult<FoundVersion>(
             version is null ? ObjectError.NoSuchKey : ObjectError.VersionIsDeleteMarker, found);
+    }
+
+    private static async ValueTask<bool> TryHoldAsync(ObjectReader reader, RangeSelector? select, CancellationToken cancellationToken)
+    {
+        ReadRange? range = select is null ? null : await select(reader);
+        return reader.Data is not { } bytes
+            || await (range is { } some
+                ? bytes.TryHoldAsync(some.Offset, some.Length, isReadNext: !some.IsScattered, cancellationToken)
+                : bytes.TryHoldAsync(cancellationToken));
     }
 }

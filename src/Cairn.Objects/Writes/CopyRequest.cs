@@ -16,6 +16,9 @@ public sealed record CopyRequest
     /// <summary>Null: the current version.</summary>
     public VersionId? SourceVersion { get; init; }
 
+    /// <summary>The source as the same request has opened it, so that its record is not read again. The caller still owns it.</summary>
+    public ObjectReader? FoundSource { get; init; }
+
     /// <summary>The client's key for a source that is encrypted with one.</summary>
     public CustomerKey? SourceCustomerKey { get; init; }
 

@@ -3,7 +3,6 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
-using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Records;
 using Cairn.Objects.Sites;
 using Cairn.Objects.Versions;
@@ -41,17 +40,16 @@ internal sealed class VersionCopier(
             return bucket.Error;
         }
 
-        RegisterKey source = RegisterNames.OfObject(sourceBucket.Value!.Id, request.SourceKey);
-        (ObjectResult<FoundVersion> found, ObjectDataReader? bytes) = await reader.OpenAsync(
-            source, request.SourceVersion, cancellationToken);
+        ObjectResult<ObjectReader> found = await reader.OpenAsync(
+            request.SourceBucket, request.SourceKey, request.SourceVersion, select: null, request.FoundSource, cancellationToken);
         if (!found.IsOk)
         {
             return found.Error;
         }
 
-        FoundVersion version = found.Value;
+        (RegisterKey source, FoundVersion version) = (found.Value.Register, found.Value.Version);
         await using CopyBody body = new(
-            bytes, version.Record, version.Encryption, request.Checksum ?? version.Record.Checksum?.Algorithm);
+            found.Value.Data, version.Record, version.Encryption, request.Checksum ?? version.Record.Checksum?.Algorithm);
         ObjectError locked = ObjectEncryption.Open(version.Encryption, request.SourceCustomerKey);
         if (locked != ObjectError.None)
         {

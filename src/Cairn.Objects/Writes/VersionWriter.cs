@@ -34,6 +34,9 @@ internal sealed class VersionWriter(
 {
     public required ExtraParity Parity { get; init; }
 
+    /// <summary>A condition is not checked in advance for a body of up to this size, which costs less than that check.</summary>
+    public required long MaxUncheckedBytes { get; init; }
+
     public async ValueTask<ObjectResult<PutReceipt>> PutAsync(
         PutRequest request, IObjectBody body, CancellationToken cancellationToken)
     {
@@ -55,7 +58,7 @@ internal sealed class VersionWriter(
 
         request = admitted;
         RegisterKey register = RegisterNames.OfObject(bucket.Value.Id, request.Key);
-        ObjectError early = await CheckEarlyAsync(bucket.Value, register, request, body.Length ?? 0, cancellationToken);
+        ObjectError early = await CheckEarlyAsync(bucket.Value, register, request, body.Length, cancellationToken);
         if (early != ObjectError.None)
         {
             return early;
@@ -108,12 +111,14 @@ internal sealed class VersionWriter(
 
     // The answer is decided again with the write; here it saves reading a body that cannot be stored.
     private async ValueTask<ObjectError> CheckEarlyAsync(
-        BucketDescription bucket, RegisterKey register, PutRequest request, long size, CancellationToken cancellationToken)
+        BucketDescription bucket, RegisterKey register, PutRequest request, long? size, CancellationToken cancellationToken)
     {
+        // A failed condition takes precedence over an exceeded quota.
+        bool isCheap = size <= MaxUncheckedBytes && !request.Quota.IsSet;
         ObjectError error = request.Origin is not null ? await origins.CheckPutAsync(bucket, request, cancellationToken)
-            : request.Condition is not null ? (await writes.CheckAsync(bucket, request.Key, request.Condition, cancellationToken)).Error
-            : ObjectError.None;
-        return error == ObjectError.None && request.Quota.IsSet ? await quotas.CheckAsync(bucket, size, request.Quota) : error;
+            : request.Condition is null || isCheap ? ObjectError.None
+            : (await writes.CheckAsync(bucket, request.Key, request.Condition, cancellationToken)).Error;
+        return error == ObjectError.None && request.Quota.IsSet ? await quotas.CheckAsync(bucket, size ?? 0, request.Quota) : error;
     }
 
     // A method of its own, so that puts without a quota allocate no closure.

@@ -54,6 +54,7 @@ public sealed class MemoryBudget
         SmallRequests = new MemoryShare(HeapBytes / 16, maxWaiting, time);
         LargeRequests = new MemoryShare(HeapBytes / 6, maxWaiting, time) { MaxLeases = maxTransfers };
         Downloads = new MemoryShare(HeapBytes / 12, maxWaiting, time) { MaxLeases = maxTransfers };
+        Windows = new MemoryShare(HeapBytes / 32, maxWaiting: 0, time);
         Queries = new MemoryShare(queries, maxWaiting, time);
     }
 
@@ -80,7 +81,7 @@ public sealed class MemoryBudget
     /// <summary>How much a connection receives before its request reads it.</summary>
     public int ReadAheadBytes { get; }
 
-    /// <summary>How much of a shard may be on its way to another node before that node confirms it.</summary>
+    /// <summary>How much of a shard may always be on its way to another node before that node confirms it.</summary>
     public int ShardWindowBytes { get; }
 
     /// <summary>How much of an object a transfer handles in one step.</summary>
@@ -95,6 +96,9 @@ public sealed class MemoryBudget
 
     /// <summary>A share of their own, because a client may read a download only as fast as its own upload of it goes.</summary>
     public MemoryShare Downloads { get; }
+
+    /// <summary>For what transfers keep in flight on long links beyond their reservation. Nothing waits for this share.</summary>
+    public MemoryShare Windows { get; }
 
     /// <summary>The three shares for requests together.</summary>
     public long RequestBytes => SmallRequests.CapacityBytes + LargeRequests.CapacityBytes + Downloads.CapacityBytes;

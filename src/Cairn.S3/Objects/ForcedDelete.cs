@@ -26,11 +26,6 @@ internal static class ForcedDelete
 {
     public const string Header = SignedHeaderNames.ForceDeleteHeader;
 
-    /// <summary>
-    /// Deletes at once: enough for them to share the drives' syncs, too few to crowd out other requests.
-    /// </summary>
-    private const int Concurrency = 32;
-
     /// <summary>Reads the header.</summary>
     /// <param name="call">The request.</param>
     /// <param name="isSelective">The request names a version or a condition, and so asks for less than everything.</param>
@@ -130,14 +125,9 @@ internal static class ForcedDelete
         }
     }
 
-    private static Task RemoveAsync(S3Call call, IEnumerable<ObjectDescription> versions) => Parallel.ForEachAsync(
-        versions,
-        new ParallelOptions
-        {
-            MaxDegreeOfParallelism = call.Store.Sizing.ScaleWorkers(Concurrency),
-            CancellationToken = call.Cancellation,
-        },
-        async (version, _) =>
+    private static Task RemoveAsync(S3Call call, IEnumerable<ObjectDescription> versions) => call.Store.Batches.RunAsync(
+        [.. versions],
+        async (ObjectDescription version) =>
         {
             S3Error? error = call.AuthorizeOther("s3:DeleteObjectVersion", call.Bucket, version.Key, version.VersionName);
             if (error is null && version.IsDeleteMarker && call.Store.Replicas.View is { } sites
@@ -158,5 +148,6 @@ internal static class ForcedDelete
             {
                 throw new S3Exception(error);
             }
-        });
+        },
+        call.Cancellation);
 }

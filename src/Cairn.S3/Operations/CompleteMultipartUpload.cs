@@ -31,19 +31,21 @@ internal static class CompleteMultipartUpload
             return error;
         }
 
+        // The checksum headers are the object's here, not the document's: the body must not be verified by them.
+        ReadOnlyMemory<byte> document = await BufferedBody.ReadUncheckedAsync(call, BufferedBody.MaxSize);
         string uploadId = UploadAddress.IdOf(call);
+
         // A finished upload is gone, and yet its completion may be repeated: the store knows which it is.
-        ObjectResult<UploadDescription> upload = await call.Store.GetUploadAsync(
+        ObjectResult<FoundUpload> upload = await call.Store.GetUploadForCompletionAsync(
             call.BucketRef, call.Key, uploadId, call.Cancellation);
         if (!upload.IsOk && upload.Error != ObjectError.NoSuchUpload)
         {
             return UploadAddress.ToError(call, upload.Error);
         }
 
-        // The checksum headers are the object's here, not the document's: the body must not be verified by them.
-        ReadOnlyMemory<byte> document = await BufferedBody.ReadUncheckedAsync(call, BufferedBody.MaxSize);
-        List<CompletedPart> parts = CompletionClaims.ReadParts(call, document, upload.Value);
-        if (CompletionClaims.ReadChecksum(call, upload.Value, parts.Count, out ObjectChecksum? expected) is { } checksumError)
+        UploadDescription? description = upload.Value?.Description;
+        List<CompletedPart> parts = CompletionClaims.ReadParts(call, document, description);
+        if (CompletionClaims.ReadChecksum(call, description, parts.Count, out ObjectChecksum? expected) is { } checksumError)
         {
             return checksumError;
         }
@@ -54,6 +56,7 @@ internal static class CompleteMultipartUpload
             Quota = call.Quota,
             Key = call.Key,
             UploadId = uploadId,
+            Found = upload.Value,
             Parts = parts,
             Origin = origin,
             Condition = condition,

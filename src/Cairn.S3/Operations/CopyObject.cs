@@ -54,7 +54,7 @@ internal static class CopyObject
             return error;
         }
 
-        S3Result<ObjectDescription> found = await FindSourceAsync(call, source!, replaceTags);
+        S3Result<ObjectReader> found = await FindSourceAsync(call, source!, replaceTags);
         if (!found.IsOk)
         {
             return found.Error;
@@ -84,29 +84,32 @@ internal static class CopyObject
     }
 
     /// <summary>The source as it is now, if the client's conditions on it hold and he may copy its tags.</summary>
-    private static async Task<S3Result<ObjectDescription>> FindSourceAsync(S3Call call, CopySource source, bool replaceTags)
+    /// <returns>A reader that holds nothing, and so needs no disposal.</returns>
+    private static async Task<S3Result<ObjectReader>> FindSourceAsync(S3Call call, CopySource source, bool replaceTags)
     {
-        ObjectResult<ObjectDescription> found = await call.Store.DescribeAsync(
-            call.Locate(source.Bucket), source.Key, source.Version, call.Cancellation);
+        ObjectResult<ObjectReader> found = await call.Store.OpenAsync(
+            call.Locate(source.Bucket), source.Key, source.Version, ReadRange.Nothing, call.Cancellation);
         if (!found.IsOk)
         {
             return source.ToError(found.Error);
         }
 
-        S3Error? failed = source.Check(call, found.Value)
-            ?? EncryptionHeaders.OpenSource(call, found.Value)
-            ?? (found.Value.Tags.Count > 0 && !replaceTags ? source.AuthorizeTags(call, found.Value) : null);
+        ObjectDescription description = found.Value.Description;
+        S3Error? failed = source.Check(call, description)
+            ?? EncryptionHeaders.OpenSource(call, description)
+            ?? (description.Tags.Count > 0 && !replaceTags ? source.AuthorizeTags(call, description) : null);
         return failed is null ? found.Value : failed;
     }
 
     // Others may replace or remove the source between the look at it and the copy. That is no conflict of the client's:
     // he did not say which source he wants, or said it in conditions that can be asked again.
     private static async Task<S3Result<(ObjectDescription Source, PutReceipt Receipt)>> CopyAsync(
-        S3Call call, CopySource source, ObjectDescription current, CopyRequest request)
+        S3Call call, CopySource source, ObjectReader opened, CopyRequest request)
     {
-        await call.PaceAsync(current.Size);
+        await call.PaceAsync(opened.Description.Size);
         for (int attempt = 1; ; attempt++)
         {
+            ObjectDescription current = opened.Description;
             bool hasMark = ReplicaMark.FindText(request.ReplaceMetadata ? request.Destination.Metadata : current.Metadata) is not null;
             CopyRequest exact = request with
             {
@@ -115,6 +118,7 @@ internal static class CopyObject
                 // The answer names the version, so no other may be copied.
                 SourceVersion = current.IsVersioned ? current.Version : source.Version,
                 ExpectedSourceETag = current.ETag,
+                FoundSource = opened,
             };
             ObjectResult<PutReceipt> copied = await call.Store.CopyAsync(exact, call.Cancellation);
             if (copied.IsOk)
@@ -129,7 +133,7 @@ internal static class CopyObject
                 return await ObjectWrite.ToErrorAsync(call, request.Destination, copied.Error);
             }
 
-            S3Result<ObjectDescription> found = await source.AuthorizeAsync(call) is { } denied
+            S3Result<ObjectReader> found = await source.AuthorizeAsync(call) is { } denied
                 ? denied
                 : await FindSourceAsync(call, source, request.ReplaceTags);
             if (!found.IsOk)
@@ -143,7 +147,7 @@ internal static class CopyObject
                 return copied.Error.ToS3();
             }
 
-            current = found.Value;
+            opened = found.Value;
         }
     }
 

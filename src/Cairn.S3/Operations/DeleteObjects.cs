@@ -18,11 +18,6 @@ internal static class DeleteObjects
     /// <summary>S3's limit.</summary>
     private const int MaxKeys = 1000;
 
-    /// <summary>
-    /// Deletes at once: enough for them to share the drives' syncs, too few to crowd out other requests.
-    /// </summary>
-    private const int Concurrency = 32;
-
     public static async Task<S3Error?> HandleAsync(S3Call call)
     {
         if (call.Signature.Identity.Kind == IdentityKind.Anonymous)
@@ -45,14 +40,7 @@ internal static class DeleteObjects
         }
 
         call.Audit?.Objects = entries.Select(static entry => entry.ToAudited());
-        await Parallel.ForEachAsync(
-            entries,
-            new ParallelOptions
-            {
-                MaxDegreeOfParallelism = call.Store.Sizing.ScaleWorkers(Concurrency),
-                CancellationToken = call.Cancellation,
-            },
-            async (entry, _) => await DeleteAsync(call, entry));
+        await call.Store.Batches.RunAsync(entries, entry => DeleteAsync(call, entry), call.Cancellation);
 
         using var xml = new XmlOutput();
         Render(xml, entries, isQuiet);

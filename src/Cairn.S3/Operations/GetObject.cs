@@ -1,4 +1,3 @@
-using Cairn.Http.Bodies;
 using Cairn.Delivery.Replication;
 using Cairn.Http.Errors;
 using Cairn.Objects;
@@ -23,38 +22,43 @@ internal static class GetObject
             return versionError;
         }
 
+        Download download = new(call);
         ObjectResult<ObjectReader> result = await call.Store.OpenAsync(
-            call.BucketRef, call.Key, version, call.Cancellation);
+            call.BucketRef, call.Key, version, download.SelectAsync, call.Cancellation);
         await using ObjectReader? reader = result.Value;
         if (!result.IsOk)
         {
+            download.Reset();
             return result.Error.ToS3(reader?.Description);
         }
 
-        S3Error? error = ObjectReading.Prepare(call, reader!.Description, reader.Parts, out ByteRange range)
-            ?? await call.Memory.ReserveForDownloadAsync(call, range.Length);
-        if (error is null)
+        if (download.Error is { } error)
         {
-            await ReplicationStatus.WriteAsync(call, reader.Description);
-            error = call.Header(ReplicaMark.ProbeHeader) is null ? null : await FindLossAsync(call, reader.Description);
+            return error;
         }
 
-        if (range.Length > EarlyStartBytes)
+        await ReplicationStatus.WriteAsync(call, reader!.Description);
+        if (call.Header(ReplicaMark.ProbeHeader) is not null)
+        {
+            await ThrowIfLostAsync(call, reader.Description);
+        }
+
+        if (download.Range.Length > EarlyStartBytes)
         {
             StartEarly(reader, call.Response);
         }
 
-        return error is null
-            && !await reader.CopyToAsync(call.Response.BodyWriter, range.Offset, range.Length, call.Cancellation)
-            ? S3Error.ClientDisconnected
-            : error;
+        return await download.SendAsync(reader);
     }
 
-    private static async Task<S3Error?> FindLossAsync(S3Call call, ObjectDescription version) =>
-        (await call.Store.GetBucketAsync(call.BucketRef, call.Cancellation)).Value is { } bucket
-        && await call.Store.Lost.IsListedAsync(bucket, version, call.Cancellation)
-            ? throw new DataUnavailableException("The version is listed as lost.")
-            : null;
+    private static async Task ThrowIfLostAsync(S3Call call, ObjectDescription version)
+    {
+        if ((await call.Store.GetBucketAsync(call.BucketRef, call.Cancellation)).Value is { } bucket
+            && await call.Store.Lost.IsListedAsync(bucket, version, call.Cancellation))
+        {
+            throw new DataUnavailableException("The version is listed as lost.");
+        }
+    }
 
     // Kestrel copies every byte that is written before the response starts. Starting any earlier would rule out an error status.
     private static void StartEarly(ObjectReader reader, HttpResponse response) => reader.WhenStreaming(() => response.StartAsync());

@@ -34,7 +34,7 @@ internal static class GetObjectAttributes
         }
 
         ObjectResult<ObjectReader> result = await call.Store.OpenAsync(
-            call.BucketRef, call.Key, version, call.Cancellation);
+            call.BucketRef, call.Key, version, ReadRange.Nothing, call.Cancellation);
         await using ObjectReader? reader = result.Value;
         if (!result.IsOk)
         {

@@ -49,7 +49,7 @@ internal static class HeadObject
     private static async Task<S3Error?> HandlePartAsync(S3Call call, VersionId? version)
     {
         ObjectResult<ObjectReader> result = await call.Store.OpenAsync(
-            call.BucketRef, call.Key, version, call.Cancellation);
+            call.BucketRef, call.Key, version, ReadRange.Nothing, call.Cancellation);
         await using ObjectReader? reader = result.Value;
         return result.IsOk
             ? await AnswerAsync(call, reader!.Description, reader.Parts)

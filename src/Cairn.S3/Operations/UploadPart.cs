@@ -27,21 +27,26 @@ internal static class UploadPart
         }
 
         string uploadId = UploadAddress.IdOf(call);
-        ObjectResult<UploadDescription> upload = await call.Store.GetUploadAsync(
+        ObjectResult<FoundUpload> upload = await call.Store.GetUploadAsync(
             call.BucketRef, call.Key, uploadId, call.Cancellation);
         if (!upload.IsOk)
         {
             return UploadAddress.ToError(call, upload.Error);
         }
 
-        if (UploadChecksum.CheckPart(upload.Value, claims!.Checksum) is { } mismatch)
+        if (UploadChecksum.CheckPart(upload.Value.Description, claims!.Checksum) is { } mismatch)
         {
             return mismatch;
         }
 
-        using RequestBody body = RequestBody.Open(call, claims, UploadChecksum.KeptBy(upload.Value));
+        using RequestBody body = RequestBody.Open(call, claims, UploadChecksum.KeptBy(upload.Value.Description));
         ObjectResult<ObjectPart> result = await call.Store.PutPartAsync(
-            new PartRequest(call.BucketRef, call.Key, uploadId, number) { CustomerKey = customerKey, Quota = call.Quota },
+            new PartRequest(call.BucketRef, call.Key, uploadId, number)
+            {
+                CustomerKey = customerKey,
+                Quota = call.Quota,
+                Found = upload.Value,
+            },
             body,
             call.Cancellation);
         if (!result.IsOk)
@@ -56,7 +61,7 @@ internal static class UploadPart
                 Convert.ToBase64String(checksum.Value.Span);
         }
 
-        EncryptionHeaders.Write(call, upload.Value.Encryption);
+        EncryptionHeaders.Write(call, upload.Value.Description.Encryption);
         call.Response.ContentLength = 0;
         return null;
     }

@@ -29,46 +29,47 @@ internal static class UploadPartCopy
             return error;
         }
 
-        ObjectResult<UploadDescription> upload = await call.Store.GetUploadAsync(
+        ObjectResult<FoundUpload> upload = await call.Store.GetUploadAsync(
             call.BucketRef, call.Key, UploadAddress.IdOf(call), call.Cancellation);
         if (!upload.IsOk)
         {
             return UploadAddress.ToError(call, upload.Error);
         }
 
-        ObjectResult<ObjectReader> opened = await call.Store.OpenAsync(
-            call.Locate(source!.Bucket), source.Key, source.Version, call.Cancellation);
-        ObjectReader? reader = opened.Value;
-        if (!opened.IsOk)
-        {
-            await (reader?.DisposeAsync() ?? ValueTask.CompletedTask);
-            return source.ToError(opened.Error);
-        }
-
         ByteRange range = default;
-        error = source.Check(call, reader!.Description)
-            ?? EncryptionHeaders.OpenSource(call, reader.Description)
-            ?? ReadRange(call, reader.Description.Size, out range);
-        if (error is not null)
+        ObjectResult<ObjectReader> opened = await call.Store.OpenAsync(
+            call.Locate(source!.Bucket), source.Key, source.Version, Select, call.Cancellation);
+        if (!opened.IsOk || error is not null)
         {
-            await reader.DisposeAsync();
-            return error;
+            await (opened.Value?.DisposeAsync() ?? ValueTask.CompletedTask);
+            return opened.IsOk ? error : source.ToError(opened.Error);
         }
 
+        ObjectReader reader = opened.Value;
         PartRequest part = new(call.BucketRef, call.Key, UploadAddress.IdOf(call), number)
         {
             CustomerKey = customerKey,
             Quota = call.Quota,
+            Found = upload.Value,
         };
         return await KeepAliveAnswer.RunAsync(
             call,
-            CopyAsync(call, part, reader, range, UploadChecksum.KeptBy(upload.Value)),
+            CopyAsync(call, part, reader, range, UploadChecksum.KeptBy(upload.Value.Description)),
             _ =>
             {
                 WriteSourceVersion(call, reader.Description);
-                EncryptionHeaders.Write(call, upload.Value.Encryption);
+                EncryptionHeaders.Write(call, upload.Value.Description.Encryption);
             },
             Render);
+
+        ValueTask<ReadRange> Select(ObjectReader found)
+        {
+            found.CheckReads();
+            error = source.Check(call, found.Description)
+                ?? EncryptionHeaders.OpenSource(call, found.Description)
+                ?? ParseRange(call, found.Description.Size, out range);
+            return new(error is null ? new ReadRange(range.Offset, range.Length) : default);
+        }
     }
 
     // The reader is this task's: it outlives a client that gives up waiting for the answer.
@@ -84,7 +85,7 @@ internal static class UploadPartCopy
         }
     }
 
-    private static S3Error? ReadRange(S3Call call, long size, out ByteRange range)
+    private static S3Error? ParseRange(S3Call call, long size, out ByteRange range)
     {
         range = new ByteRange(0, size);
         if (call.Header(CopySource.RangeHeader) is { Length: > 0 } text

@@ -92,7 +92,7 @@ internal static class AccessInputs
 
     private static async ValueTask<S3Error?> ReadUploadAsync(S3Call call)
     {
-        ObjectResult<UploadDescription> upload = await call.Store.GetUploadAsync(
+        ObjectResult<FoundUpload> upload = await call.Store.GetUploadAsync(
             call.BucketRef, call.Key, UploadAddress.IdOf(call), call.Cancellation);
         if (upload.Error == ObjectError.NoSuchUpload && call.Operation?.Name == "CompleteMultipartUpload")
         {
@@ -106,7 +106,7 @@ internal static class AccessInputs
         }
         else
         {
-            call.UploadEncryption = upload.Value.Encryption;
+            call.UploadEncryption = upload.Value.Description.Encryption;
         }
 
         call.IsUploadRead = true;

@@ -1,4 +1,3 @@
-using Cairn.Http.Bodies;
 using Cairn.Http.Errors;
 using Cairn.Http.Targets;
 using Cairn.Objects;
@@ -21,15 +20,19 @@ internal sealed class WebsiteObjects(IRequestEndpoint s3)
     /// <summary>Responds with an object, or with the redirect that is stored in it.</summary>
     public async Task<S3Error?> SendAsync(S3Call call, string key)
     {
-        S3Result<ObjectReader> opened = await OpenAsync(call, key);
+        Download download = new(call);
+        S3Result<ObjectReader> opened = await OpenAsync(
+            call, key, found => FindRedirect(found) is null ? download.SelectAsync(found) : default);
         if (!opened.IsOk)
         {
+            download.Reset();
             return opened.Error;
         }
 
         await using ObjectReader reader = opened.Value;
-        if (reader.Description.Metadata.FirstOrDefault(header => header.Key == StoredHeaders.RedirectLocation).Value is { } location)
+        if (FindRedirect(reader) is { } location)
         {
+            download.Reset();
             if (EncryptionHeaders.Open(call, reader.Description) is { } refused)
             {
                 return refused;
@@ -39,16 +42,7 @@ internal sealed class WebsiteObjects(IRequestEndpoint s3)
             return null;
         }
 
-        S3Error? error = ObjectReading.Prepare(call, reader.Description, reader.Parts, out ByteRange range);
-        if (error is not null || HttpMethods.IsHead(call.Request.Method))
-        {
-            return error;
-        }
-
-        return await call.Memory.ReserveForDownloadAsync(call, range.Length)
-            ?? (await reader.CopyToAsync(call.Response.BodyWriter, range.Offset, range.Length, call.Cancellation)
-                ? null
-                : S3Error.ClientDisconnected);
+        return await download.SendAsync(reader);
     }
 
     /// <summary>Responds with a whole object and an error status.</summary>
@@ -64,7 +58,7 @@ internal sealed class WebsiteObjects(IRequestEndpoint s3)
     /// <summary>Returns null if an object exists and the visitor may read it.</summary>
     public async Task<S3Error?> CheckAsync(S3Call call, string key)
     {
-        S3Result<ObjectReader> opened = await OpenAsync(call, key);
+        S3Result<ObjectReader> opened = await OpenAsync(call, key, ReadRange.Nothing);
         await using ObjectReader? reader = opened.Value;
         return opened.Error;
     }
@@ -76,7 +70,10 @@ internal sealed class WebsiteObjects(IRequestEndpoint s3)
         : call.Stored is null ? S3Error.NoSuchKey
         : RequestErrors.Complete(call, S3Error.NoSuchKey);
 
-    private async Task<S3Result<ObjectReader>> OpenAsync(S3Call call, string key)
+    private static string? FindRedirect(ObjectReader reader) =>
+        reader.Description.Metadata.FirstOrDefault(header => header.Key == StoredHeaders.RedirectLocation).Value;
+
+    private async Task<S3Result<ObjectReader>> OpenAsync(S3Call call, string key, RangeSelector select)
     {
         call.Address = call.Address with { Key = key };
         call.Stored = null;
@@ -88,7 +85,7 @@ internal sealed class WebsiteObjects(IRequestEndpoint s3)
             return DescribeFailure(call, error);
         }
 
-        ObjectResult<ObjectReader> result = await call.Store.OpenAsync(call.BucketRef, key, null, call.Cancellation);
+        ObjectResult<ObjectReader> result = await call.Store.OpenAsync(call.BucketRef, key, null, select, call.Cancellation);
         ObjectReader? toDispose = result.Value;
         try
         {

@@ -96,7 +96,10 @@ internal sealed class CallerBucket(UserBucket user) : ICallerBucket
 
         async Task<bool> CopyRangesAsync(IReadOnlyList<ByteRange> ranges, Stream destination, CancellationToken cancellationToken)
         {
-            ObjectResult<ObjectReader> opened = await store.OpenAsync(bucket, key, version: null, cancellationToken);
+            long start = ranges.Min(static range => (long?)range.Offset) ?? 0;
+            long end = Math.Min(found.Size, ranges.Max(static range => (long?)range.End) ?? 0);
+            ReadRange span = new(start, end - start) { IsScattered = true };
+            ObjectResult<ObjectReader> opened = await store.OpenAsync(bucket, key, version: null, _ => new(span), cancellationToken);
             await using ObjectReader? reader = opened.Value;
             if (!opened.IsOk && !IsMissing(opened.Error))
             {

@@ -185,6 +185,25 @@ internal static class DriveReplyCodec
         return states;
     }
 
+    /// <summary>Writes the flags that follow the states from wire version 24 on.</summary>
+    public static void WriteKeepingUp(Frame frame, IReadOnlyList<ToldState> states)
+    {
+        ByteWriter writer = new(frame);
+        foreach (ToldState told in states)
+        {
+            writer.Flag(told.IsKeepingUp);
+        }
+    }
+
+    /// <summary>Adds those flags to the states, if the message has them.</summary>
+    public static void ReadKeepingUp(ref ByteReader reader, ToldState[] states)
+    {
+        for (int i = 0; i < states.Length && !reader.IsAtEnd; i++)
+        {
+            states[i] = states[i] with { IsKeepingUp = reader.Flag() };
+        }
+    }
+
     // A newer release may send values that this one does not know. They are mapped to the nearest safe value.
     private static DriveFault FaultOf(byte value) => value <= (byte)DriveFault.Fenced ? (DriveFault)value : DriveFault.Io;
 

@@ -13,6 +13,8 @@ namespace Cairn.Objects.Engine.Commit;
 /// drives that missed the proposal. It is sent when all drives have responded, or after the straggler delay. A drive
 /// that accepts later gets its commit then. All of this happens even if the caller no longer waits. The commit of new
 /// data that lacks its spare shards is held back, so that the drives keep the previous value.
+/// A drive whose shard was left behind is one that responds late. Until the commit, the uncommitted entries record that it may lack
+/// the value: whoever else commits them reports it for healing.
 /// </remarks>
 internal sealed class AcceptRound : DriveRound<AcceptReply>
 {
@@ -142,7 +144,7 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
     protected override DriveStep Step => DriveStep.WriteRecord;
 
     protected override ValueTask<DriveResult<AcceptReply>> CallAsync(int position) =>
-        Partition.Drives[position].AcceptAsync(Proposal.RequestFor(position));
+        Proposal.Late?.FindSeal(position) is { } seal ? AcceptLateAsync(position, seal) : AcceptAsync(position);
 
     protected override bool Assess()
     {
@@ -201,7 +203,7 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
     // A drive that is reported as missing costs all others a journal line, and its healing costs further syncs.
     protected override void OnStraggling(TimeSpan age)
     {
-        if (age >= MaxCommitDelay || FindBusy(age) != Outstanding)
+        if (age >= MaxCommitDelay || !(Outstanding - FindBusy(age) - (Proposal.Late?.Positions ?? default)).IsEmpty)
         {
             CommitIfChosen();
         }
@@ -211,6 +213,13 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
         TellLate(position, reply);
 
     protected override void OnAnswer(int position, DriveResult<AcceptReply> reply) => TellLate(position, reply);
+
+    private ValueTask<DriveResult<AcceptReply>> AcceptAsync(int position) =>
+        Partition.Drives[position].AcceptAsync(Proposal.RequestFor(position));
+
+    // Busy says that the drive has certainly not taken the value.
+    private async ValueTask<DriveResult<AcceptReply>> AcceptLateAsync(int position, Task<DriveFault> seal) =>
+        await seal == DriveFault.None && !GivenUp.Contains(position) ? await AcceptAsync(position) : DriveFault.Busy;
 
     private bool IsEnough(PositionSet votes) =>
         Partition.Quorums.CanWrite(votes, Math.Max(RequiredHolders, Proposal.LeastHolders));

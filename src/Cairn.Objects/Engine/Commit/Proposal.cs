@@ -87,6 +87,9 @@ internal sealed record Proposal
     /// <summary>The positions that have the data or receive it inline. Only these may be asked to accept.</summary>
     public required PositionSet Positions { get; init; }
 
+    /// <summary>Those of the positions whose data is still on its way. They are asked once it is durable.</summary>
+    public LateShards? Late { get; init; }
+
     /// <summary>Creates the proposal for a draft.</summary>
     /// <param name="key">The register.</param>
     /// <param name="draft">The value that the caller wants to write.</param>
@@ -114,12 +117,13 @@ internal sealed record Proposal
             Data = draft.AllData,
             DataShards = dataShards,
             InlineShards = staged?.InlineShards,
+            Late = staged?.Late,
             LeastHolders = staged?.LeastHolders ?? 0,
             InlinePositions = staged?.InlineShards is null ? default : encoded,
 
             // The partition may have gained positions since the data was staged. Their shards are computed on demand.
             Positions = staged is { InlineShards: null }
-                ? new PositionSet(staged.SealedPositions | ~encoded.Bits)
+                ? new PositionSet(staged.SealedPositions | ~encoded.Bits) | (staged.Late?.Positions ?? default)
                 : new PositionSet(uint.MaxValue),
         };
     }

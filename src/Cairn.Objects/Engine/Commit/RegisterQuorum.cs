@@ -243,13 +243,16 @@ internal sealed class RegisterQuorum
     /// all are omitted.
     /// </remarks>
     /// <returns>Rows with at most the requested number of entries, or ReadQuorumLost.</returns>
-    public async ValueTask<ObjectResult<RegisterPage>> ListAsync(
-        ListRequest request, CancellationToken cancellationToken)
+    public ValueTask<ObjectResult<RegisterPage>> ListAsync(ListRequest request, CancellationToken cancellationToken) =>
+        ListAsync(request, partition: null, cancellationToken);
+
+    /// <summary>Does the same for a range that lies in one partition, if that is given.</summary>
+    public async ValueTask<ObjectResult<RegisterPage>> ListAsync(ListRequest request, int? partition, CancellationToken cancellationToken)
     {
         while (true)
         {
             using StorePlacement.Use use = _engine.Enter();
-            ObjectResult<RegisterPage> page = await _lister.ListAsync(request, use.Placement, cancellationToken);
+            ObjectResult<RegisterPage> page = await _lister.ListAsync(request, use.Placement, partition, cancellationToken);
             if (page.Error != ObjectError.ReadQuorumLost || use.Placement == _engine.Placement)
             {
                 return _engine.Damage.Refuses(request) ? ObjectError.RecordDamaged : page;

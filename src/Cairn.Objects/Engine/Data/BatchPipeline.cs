@@ -12,7 +12,7 @@ namespace Cairn.Objects.Engine.Data;
 /// <param name="work">Runs the encoding on other threads.</param>
 /// <param name="hashes">Computes the body's digests from the batches. The pipeline disposes it.</param>
 /// <param name="shardCount">The number of data and parity shards.</param>
-/// <param name="createBatch">Creates the batch with the given index.</param>
+/// <param name="createBatch">Creates the batch that begins with the given stripe.</param>
 internal sealed class BatchPipeline(
     IWorkScheduler work, HashGroups.BodyQueue hashes, int shardCount, Func<long, StripeBatch> createBatch) : IAsyncDisposable
 {
@@ -23,10 +23,10 @@ internal sealed class BatchPipeline(
 
     private readonly Queue<(StripeBatch Batch, Task Hashing, Task Writing)> _inFlight = new(MaxInFlight + 1);
     private StripeBatch? _filling;
-    private long _created;
+    private long _stripes;
 
     /// <summary>The batch that the caller fills next. It must not be used after <see cref="Submit"/>.</summary>
-    public StripeBatch Filling => _filling ??= createBatch(_created++);
+    public StripeBatch Filling => _filling ??= createBatch(_stripes);
 
     /// <summary>
     /// The checksum that each drive must compute for its shard. They are complete when <see cref="Writing"/> is.
@@ -41,6 +41,7 @@ internal sealed class BatchPipeline(
     {
         StripeBatch batch = Filling;
         _filling = null;
+        _stripes += batch.StripeCount;
         hashes.Hurry();
         Task hashing = hashes.Add(batch.Content);
         Writing = WriteAsync(Writing, writer, batch);

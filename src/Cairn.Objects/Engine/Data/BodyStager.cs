@@ -25,6 +25,11 @@ namespace Cairn.Objects.Engine.Data;
 internal sealed class BodyStager(StoreEngine engine, Partition partition, ErasureCode code, PieceSeal? seal, IObjectBody body)
     : IDisposable
 {
+    /// <summary>A batch that has waited this often for its body, and for <see cref="MaxFillTime"/>, comes over a slow link.</summary>
+    private const int MaxWaits = 8;
+
+    private static readonly TimeSpan MaxFillTime = TimeSpan.FromMilliseconds(20);
+
     private DataId _id;
     private PieceCipher? _cipher;
 
@@ -33,6 +38,9 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
 
     /// <summary>If set, only these positions get shard files, and the write fails unless all of them take theirs.</summary>
     public PositionSet? Targets { get; init; }
+
+    /// <summary>If true, the result need not wait for the shards of slow nodes. See <see cref="StagedData.Late"/>.</summary>
+    public bool MayLeaveBehind { get; init; }
 
     public async ValueTask<ObjectResult<StagedData>> RunAsync(CancellationToken cancellationToken)
     {
@@ -56,7 +64,7 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
             engine.Environment.Work,
             engine.Hashes.Open(body),
             code.Total,
-            index => new StripeBatch(_id, index, code, stripes, _cipher));
+            firstStripe => new StripeBatch(_id, firstStripe, code, stripes, _cipher));
         StripeBatch first = batches.Filling;
         bool isEnd = await FillAsync(first, cancellationToken);
         if (!isEnd || !IsInline(first.Length))
@@ -156,10 +164,11 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
         long hint = body.Length is { } length ? new StripeGeometry(StoredSizeOf(length), code.DataShards).ShardLength : 0;
         PositionSet encoded = Targets ?? PositionSet.First(code.Total);
         PositionSet preferred = partition.Writable() & encoded;
-        await writer.OpenAsync(preferred, hint);
+        PositionSet quarantined = (partition.WritableAtAll() & encoded) - preferred;
+        await writer.OpenAsync(preferred, hint, isLastChoice: quarantined.IsEmpty);
         if (!writer.IsEnough)
         {
-            await writer.OpenAsync((partition.WritableAtAll() & encoded) - preferred, hint);
+            await writer.OpenAsync((partition.WritableAtAll() & encoded) - preferred, hint, isLastChoice: false);
         }
 
         long size = 0;
@@ -185,7 +194,8 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
             await batches.Writing;
             if (writer.IsEnough)
             {
-                await writer.SealAsync(batches.Checksums);
+                int safeHolders = code.DataShards + Math.Min(partition.Quorums.Tolerance, code.ParityShards);
+                await writer.SealAsync(batches.Checksums, MayLeaveBehind ? safeHolders : int.MaxValue);
             }
         }
         finally
@@ -207,15 +217,21 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
             Piece = new DataPiece(_id, size, code),
             Digest = digest,
             SealedPositions = writer.Live.Bits,
+            Late = writer.Late,
         };
     }
 
     /// <returns>Whether the body has ended.</returns>
     private async ValueTask<bool> FillAsync(StripeBatch batch, CancellationToken cancellationToken)
     {
+        TimeProvider time = engine.Environment.Time;
+        long began = time.GetTimestamp();
+        int waits = 0;
         while (!batch.IsFull)
         {
-            int read = await body.ReadAsync(batch.Free, cancellationToken);
+            ValueTask<int> reading = body.ReadAsync(batch.Free, cancellationToken);
+            waits += reading.IsCompleted ? 0 : 1;
+            int read = await reading;
             if (read == 0)
             {
                 batch.End();
@@ -223,6 +239,12 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
             }
 
             batch.Advance(read);
+
+            // The links to the other nodes would be idle while the batch fills.
+            if (waits >= MaxWaits && time.GetElapsedTime(began) >= MaxFillTime && partition.HasRemoteDrive(code.Total))
+            {
+                batch.Shorten();
+            }
         }
 
         return false;

@@ -17,6 +17,7 @@ internal sealed class DataStore(StoreEngine engine)
     /// <remarks>
     /// Small data stays in memory instead (StagedData.InlineShards). If drives are missing or fail, the data gets more
     /// parity shards. If the body throws, the shards that were written are removed and the exception propagates.
+    /// The result does not wait for a slow node if the data already survives as many failures as writes do.
     /// </remarks>
     /// <returns>
     /// The staged data, or WriteQuorumLost, StorageFull or InvalidStorageClass if it cannot be stored.
@@ -28,13 +29,22 @@ internal sealed class DataStore(StoreEngine engine)
     /// <param name="cancellationToken">Cancellation leaves nothing on the drives.</param>
     public ValueTask<ObjectResult<StagedData>> StageAsync(
         RegisterKey key, string storageClass, PieceSeal? seal, IObjectBody body, CancellationToken cancellationToken) =>
-        StageAsync(key, storageClass, seal, body, mayInline: true, cancellationToken);
+        StageAsync(key, storageClass, seal, body, (MayInline: true, MayLeaveBehind: true), cancellationToken);
 
     /// <summary>
     /// Stages a body. If <paramref name="mayInline"/> is false, even small data is written to the drives at once.
     /// </summary>
-    public async ValueTask<ObjectResult<StagedData>> StageAsync(
-        RegisterKey key, string storageClass, PieceSeal? seal, IObjectBody body, bool mayInline, CancellationToken cancellationToken)
+    public ValueTask<ObjectResult<StagedData>> StageAsync(
+        RegisterKey key, string storageClass, PieceSeal? seal, IObjectBody body, bool mayInline, CancellationToken cancellationToken) =>
+        StageAsync(key, storageClass, seal, body, (mayInline, MayLeaveBehind: false), cancellationToken);
+
+    private async ValueTask<ObjectResult<StagedData>> StageAsync(
+        RegisterKey key,
+        string storageClass,
+        PieceSeal? seal,
+        IObjectBody body,
+        (bool MayInline, bool MayLeaveBehind) options,
+        CancellationToken cancellationToken)
     {
         Partition partition = _engine.PartitionOf(key);
         if (partition.Layout.FindWriteCode(storageClass) is not { } code)
@@ -53,7 +63,11 @@ internal sealed class DataStore(StoreEngine engine)
         bool needsSpareShards = partition.Quorums.NeedsSpareShards(code.DataShards);
         int holders = needsSpareShards ? CountWithSpace(partition, writable) : writable.Count;
         ErasureCode present = WithParityFor(partition, code, holders);
-        using BodyStager stager = new(_engine, partition, present, seal, body) { MayInline = mayInline };
+        using BodyStager stager = new(_engine, partition, present, seal, body)
+        {
+            MayInline = options.MayInline,
+            MayLeaveBehind = options.MayLeaveBehind,
+        };
         ObjectResult<StagedData> staged = await stager.RunAsync(cancellationToken);
         if (!staged.IsOk)
         {
@@ -79,6 +93,11 @@ internal sealed class DataStore(StoreEngine engine)
             _engine.Background.Start(async _ => await staged.Partition.Drives[position].DropShardAsync(staged.Piece.Id));
         }
 
+        foreach (int position in staged.Late?.Positions ?? default)
+        {
+            _ = DiscardLateAsync(staged, position);
+        }
+
         // If the code has changed since, the attempt to commit the data may have given shards to added positions.
         Replica[] drives = _engine.Partitions[staged.Partition.Index].Drives;
         foreach (Replica added in staged.SealedPositions == 0 ? [] : drives[staged.Piece.Code.Total..])
@@ -99,6 +118,12 @@ internal sealed class DataStore(StoreEngine engine)
     public ObjectDataReader Open(
         RegisterKey key, RegisterValue value, IReadOnlyList<DataPiece> pieces, ObjectEncryption? encryption) =>
         new(_engine, key, value, pieces, encryption);
+
+    private async Task DiscardLateAsync(StagedData staged, int position)
+    {
+        await staged.Late!.FindSeal(position)!;
+        _engine.Background.Start(async _ => await staged.Partition.Drives[position].DropShardAsync(staged.Piece.Id));
+    }
 
     /// <summary>
     /// Replaces one data shard with a parity shard for each missing drive. The new data then survives as many further

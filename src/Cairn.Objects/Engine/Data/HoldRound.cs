@@ -1,6 +1,7 @@
 using Cairn.Drives;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Engine.Data;
 
@@ -11,11 +12,13 @@ namespace Cairn.Objects.Engine.Data;
 /// Purpose: a version that is replaced during a read must stay readable to its last piece, with the same redundancy.
 /// The round therefore asks all reachable drives, although it is decided as soon as any k of them hold each piece.
 /// Ownership: the round owns the holds until it is disposed. A hold that arrives after that is released at once.
+/// Disposal does not wait for other nodes, because the next request on the client's connection would wait too.
 /// </remarks>
 internal sealed class HoldRound(Partition partition, StoreEngine engine, IReadOnlyList<DataPiece> pieces)
     : DriveRound<IShardHold>(partition, engine), IAsyncDisposable
 {
     private readonly DataId[] _ids = [.. pieces.Select(piece => piece.Id)];
+    private readonly BackgroundWork _background = engine.Background;
     private bool _isOver;
 
     /// <summary>Enough drives hold every piece.</summary>
@@ -38,9 +41,11 @@ internal sealed class HoldRound(Partition partition, StoreEngine engine, IReadOn
             }
         }
 
-        foreach (IShardHold hold in holds)
+        // A store that is closing accepts no background work, and waits for its callers instead.
+        Task released = Task.WhenAll(holds.Select(static hold => hold.DisposeAsync().AsTask()));
+        if (released.IsCompleted || !_background.Start(_ => released))
         {
-            await hold.DisposeAsync();
+            await released;
         }
     }
 

@@ -4,6 +4,7 @@ using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
+using Cairn.Primitives;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Data;
@@ -13,13 +14,13 @@ namespace Cairn.Objects.Engine.Data;
 /// reconstructed.
 /// </summary>
 /// <remarks>
-/// Purpose: this class streams bytes from the drives to a client. It reads the next run of stripes while it sends the
+/// Purpose: this class streams bytes from the drives to a client. It reads the next runs of stripes while it sends the
 /// current one.
 /// A client's connection sends unencrypted chunks from the buffers in which they arrived or were reconstructed. Drives
 /// cannot read into the pipe's own memory, because an abandoned call may still write into its buffer later. Only
 /// <see cref="CachedChunks"/> does that, because its reads never wait.
-/// Invariants: only the shards of the current piece are open, because a node limits how many shards another node may
-/// open.
+/// Invariants: only the shards of the pieces within the window are open, because a node limits how many shards another node
+/// may open.
 /// Failure: a drive that has failed is skipped. If too few others respond, all drives are retried for a limited time.
 /// Every node may restart during a long read, and many clients cannot resume a truncated body. A restart also
 /// ends that node's holds. If the version has been re-encoded meanwhile, the read continues from its new pieces.
@@ -40,13 +41,18 @@ internal sealed class ObjectDataReader(
     // The pieces that are read. They differ from the given ones only after a switch to re-encoded pieces.
     private IReadOnlyList<DataPiece> _pieces = pieces;
     private PieceShards? _open;
+
+    // The pieces behind the current one for which steps have been planned.
+    private Queue<PieceShards>? _following;
+    private ReadSteps? _steps;
+
+    // The copy for which steps were started in advance.
+    private (long Offset, long Length, bool IsChecked)? _begun;
     private bool _isDamaged;
     private IReadOnlyList<ReadOnlyMemory<byte>?>? _inline;
     private HoldRound? _hold;
+    private Range _wanted = Range.All;
     private IReadOnlyList<int>? _partNumbers;
-
-    // The offset in the current piece at which the wanted range ends.
-    private long _end;
 
     /// <summary>A read failed because responding drives have too few right shards, so waiting does not help.</summary>
     public bool IsLost => _open is { IsLost: true } or { HasContradiction: true };
@@ -66,57 +72,77 @@ internal sealed class ObjectDataReader(
     /// <returns>False if too few drives hold the pieces, possibly because they have already dropped them.</returns>
     public async ValueTask<bool> TryHoldAsync(CancellationToken cancellationToken)
     {
-        bool isFirstHere = _pieces[0].Size == 0
-            || TryCopyInline(null, 0, 0, (int)Math.Min(_pieces[0].Size, int.MaxValue), opening: null);
-        if (isFirstHere && _pieces.Count == 1)
+        if (StartHold() is not { } hold)
         {
             return true;
         }
 
-        DataPiece[] wanted = [.. _pieces.Skip(isFirstHere ? 1 : 0).Where(piece => piece.Size > 0)];
-        if (wanted.Length == 0)
+        await hold.WaitAsync(cancellationToken);
+        return hold.IsHeld || await TrySwitchAsync(cancellationToken);
+    }
+
+    /// <summary>Does the same for the pieces of one range, and can read its first bytes in the same round trip.</summary>
+    /// <param name="offset">The start of the range.</param>
+    /// <param name="length">The length of the range.</param>
+    /// <param name="isReadNext">The next copy will be that of the whole range. If all of it arrives now, nothing is held.</param>
+    /// <param name="cancellationToken">Also cancels the reads that are started.</param>
+    public async ValueTask<bool> TryHoldAsync(long offset, long length, bool isReadNext, CancellationToken cancellationToken)
+    {
+        if (FindSpan(0, offset, length) is not { } first)
         {
             return true;
         }
 
-        _hold = new HoldRound(_partition, engine, wanted);
-        _hold.Start();
-        await _hold.WaitAsync(cancellationToken);
-        return _hold.IsHeld || await TrySwitchAsync(cancellationToken);
+        PieceSpan last = first.Rest == 0 ? first : FindSpan(first.Index, first.Within + length - 1, 1) ?? first;
+        _wanted = first.Index..(last.Index + 1);
+        if (isReadNext && !TryCopyInline(destination: null, first, opening: null) && IsRemote(first))
+        {
+            _begun = (offset, length, IsChecked);
+            ReadSteps steps = StartSteps(first, first.Offset, cancellationToken);
+            HoldRound? hold = steps.HaveAllStarted ? null : StartHold();
+            if (!await steps.HaveArrivedAsync())
+            {
+                // Shards that nobody held may have been dropped with their version, which is no damage.
+                await CloseAsync();
+                _isDamaged = false;
+            }
+            else if (hold is null)
+            {
+                return true;
+            }
+        }
+
+        return await TryHoldAsync(cancellationToken);
     }
 
     /// <returns>False when the reader of the pipe has gone away.</returns>
     public async ValueTask<bool> CopyToAsync(
         PipeWriter destination, long offset, long length, CancellationToken cancellationToken)
     {
-        long start = 0;
-        for (int index = 0; index < _pieces.Count && length > 0; start += ContentOf(index++))
+        Check.Invariant(_begun is null || _begun == (offset, length, IsChecked));
+        _begun = null;
+        try
         {
-            long within = offset - start;
-            if (within >= ContentOf(index))
+            for (PieceSpan? next = FindSpan(0, offset, length); next is { } span; next = FindSpan(span.Index + 1, 0, span.Rest))
             {
-                continue;
+                using PieceOpening? opening =
+                    CipherOf(span.Index) is { } cipher ? new PieceOpening(cipher, _pieces[span.Index], span.Within, span.Count) : null;
+                if (TryCopyInline(destination, span, opening))
+                {
+                    await destination.FlushAsync(cancellationToken);
+                }
+                else if (!await CopyPieceAsync(destination, span, opening, cancellationToken))
+                {
+                    return false;
+                }
             }
 
-            long count = Math.Min(length, ContentOf(index) - within);
-            using PieceOpening? opening =
-                CipherOf(index) is { } cipher ? new PieceOpening(cipher, _pieces[index], within, count) : null;
-            long from = opening?.Offset ?? within;
-            long stored = opening?.Length ?? count;
-            if (TryCopyInline(destination, index, (int)from, (int)Math.Min(stored, int.MaxValue), opening))
-            {
-                await destination.FlushAsync(cancellationToken);
-            }
-            else if (!await CopyPieceAsync(destination, index, from, stored, opening, cancellationToken))
-            {
-                return false;
-            }
-
-            offset += count;
-            length -= count;
+            return true;
         }
-
-        return true;
+        finally
+        {
+            await DropStepsAsync();
+        }
     }
 
     public async ValueTask DisposeAsync()
@@ -131,6 +157,24 @@ internal sealed class ObjectDataReader(
         {
             await _hold.DisposeAsync();
         }
+    }
+
+    /// <returns>Null if no piece needs a hold.</returns>
+    private HoldRound? StartHold()
+    {
+        (int first, int count) = _wanted.GetOffsetAndLength(_pieces.Count);
+        if (first == 0 && TryCopyInline(destination: null, new PieceSpan { End = _pieces[0].Size }, opening: null))
+        {
+            (first, count) = (1, count - 1);
+        }
+
+        if (_hold is null && count > 0 && _pieces.Skip(first).Take(count).Where(piece => piece.Size > 0).ToArray() is [_, ..] wanted)
+        {
+            _hold = new HoldRound(_partition, engine, wanted);
+            _hold.Start();
+        }
+
+        return _hold;
     }
 
     /// <summary>Switches to the pieces that have replaced those being read, if the version was re-encoded.</summary>
@@ -172,16 +216,38 @@ internal sealed class ObjectDataReader(
 
     private async ValueTask CloseAsync()
     {
-        if (_open is { } shards)
+        await DropStepsAsync();
+        await CloseCurrentAsync();
+    }
+
+    private ValueTask CloseCurrentAsync()
+    {
+        PieceShards? shards = _open;
+        _open = null;
+        _isDamaged |= shards is { Damaged.IsEmpty: false };
+        return shards?.DisposeAsync() ?? ValueTask.CompletedTask;
+    }
+
+    private async ValueTask DropStepsAsync()
+    {
+        if (_steps is not { } steps)
         {
-            _open = null;
-            _isDamaged |= !shards.Damaged.IsEmpty;
-            await shards.DisposeAsync();
+            return;
+        }
+
+        _steps = null;
+        await steps.DisposeAsync();
+        while (_following is { Count: > 0 })
+        {
+            await _following.Dequeue().DisposeAsync();
         }
     }
 
-    private long ContentOf(int index) =>
-        encryption is null && Seal is null ? _pieces[index].Size : SealedSizes.ContentOf(_pieces[index].Size);
+    // A change of the code keeps the sizes of the pieces.
+    private PieceSpan? FindSpan(int index, long offset, long length) =>
+        PieceSpan.Find(_given, isSealed: encryption is not null || Seal is not null, index, offset, length);
+
+    private bool IsRemote(PieceSpan span) => _partition.HasRemoteDrive(_pieces[span.Index].Code.DataShards);
 
     private PieceCipher? CipherOf(int index) =>
         encryption?.Key.CipherOf(SealedIdOf(index), PartNumberOf(index)) ?? Seal?.CipherOf(_given[index].Id);
@@ -203,16 +269,17 @@ internal sealed class ObjectDataReader(
     /// Copies small data from the data shards that arrived with the record, and returns false if they are not all
     /// there. Without a destination, it only checks whether the copy is possible.
     /// </summary>
-    private bool TryCopyInline(PipeWriter? destination, int index, int offset, int count, PieceOpening? opening)
+    private bool TryCopyInline(PipeWriter? destination, PieceSpan span, PieceOpening? opening)
     {
-        IReadOnlyList<ReadOnlyMemory<byte>?> inline = InlineOf(index);
-        ErasureCode code = _pieces[index].Code;
-        StripeGeometry geometry = new(_pieces[index].Size, code.DataShards);
-        if (inline.Count < code.DataShards || geometry.StripeCount > 1)
+        IReadOnlyList<ReadOnlyMemory<byte>?> inline = InlineOf(span.Index);
+        ErasureCode code = _pieces[span.Index].Code;
+        StripeGeometry geometry = new(_pieces[span.Index].Size, code.DataShards);
+        if (inline.Count < code.DataShards || geometry.StripeCount != 1)
         {
             return false;
         }
 
+        (int offset, int count) = ((int)span.Offset, (int)(span.End - span.Offset));
         int chunk = geometry.ChunkLengthOf(0);
         for (int shard = offset / chunk; shard * chunk < offset + count; shard++)
         {
@@ -234,120 +301,129 @@ internal sealed class ObjectDataReader(
 
     /// <returns>False when the reader of the pipe has gone away.</returns>
     private async ValueTask<bool> CopyPieceAsync(
-        PipeWriter destination, int index, long offset, long count, PieceOpening? opening, CancellationToken cancellationToken)
+        PipeWriter destination, PieceSpan span, PieceOpening? opening, CancellationToken cancellationToken)
     {
-        DataPiece piece = _pieces[index];
-        if (_open?.Piece != piece)
+        if (_open?.Piece != _pieces[span.Index])
         {
-            await CloseAsync();
+            await CloseCurrentAsync();
+            _open = _following is { Count: > 0 } ? _following.Dequeue() : null;
         }
 
-        _end = offset + count;
-        PieceShards shards = Open(index);
-        bool isPlain = opening is null && !IsChecked && count >= shards.Geometry.StripeSize;
-        if (isPlain && await shards.TryOpenLocalAsync() is { } readers)
+        PieceShards shards = Open(span);
+        long offset = span.Offset;
+        bool isPlain = opening is null && !IsChecked && span.Count >= shards.Geometry.StripeSize;
+        if (isPlain && _steps is not { IsEmpty: false } && await shards.TryOpenLocalAsync() is { } readers)
         {
             CachedChunks chunks = new(readers, shards.Geometry, StartAsync) { Pace = engine.Pace };
-            if (await chunks.CopyToAsync(destination, offset, count, cancellationToken) is not { } sent)
+            if (await chunks.CopyToAsync(destination, offset, span.Count, cancellationToken) is not { } sent)
             {
                 return false;
             }
 
             offset += sent;
-            count -= sent;
         }
 
-        return count == 0 || await CopyRunsAsync(destination, index, offset, count, opening, cancellationToken);
+        while (offset < span.End)
+        {
+            (StripeRange range, StripeRun? taken) = await TakeStepAsync(span, offset, cancellationToken);
+            (range, taken) = taken is null ? await ReadAgainAsync(span, offset, cancellationToken) : (range, taken);
+            using StripeRun run = taken;
+            if (!await SendAsync(destination, range, run, opening, cancellationToken))
+            {
+                return false;
+            }
+
+            offset = range.End;
+        }
+
+        return true;
     }
 
     /// <returns>False when the reader of the pipe has gone away.</returns>
-    private async ValueTask<bool> CopyRunsAsync(
-        PipeWriter destination, int index, long offset, long count, PieceOpening? opening, CancellationToken cancellationToken)
+    private async ValueTask<bool> SendAsync(
+        PipeWriter destination, StripeRange range, StripeRun run, PieceOpening? opening, CancellationToken cancellationToken)
     {
-        DataPiece piece = _pieces[index];
-        int maxStripes = TransferMemory.CountStripes(engine.Environment.Memory, piece.Code, count);
-        StripeRange range = StripeRange.First(new StripeGeometry(piece.Size, piece.Code.DataShards), offset, count, maxStripes);
-        Task<StripeRun?> reading = ReadAsync(index, range, cancellationToken);
-        while (true)
+        engine.Pace.NoteTransfer((long)range.ColumnLength * range.Shards.Count);
+        if (opening is null)
         {
-            using StripeRun? run = await reading ?? await ReadAgainAsync(index, range, cancellationToken);
-            if (run is null)
-            {
-                if (!await TrySwitchAsync(cancellationToken))
-                {
-                    throw new DataUnavailableException(
-                        $"Data {piece.Id} cannot be read: "
-                        + (_open is { HasContradiction: true }
-                            ? "its shards contradict each other."
-                            : $"fewer than {piece.Code.DataShards} of its shards are available."));
-                }
-
-                long rest = offset + count - range.Offset;
-                return await CopyRunsAsync(destination, index, range.Offset, rest, opening, cancellationToken);
-            }
-
-            engine.Pace.NoteTransfer((long)range.ColumnLength * range.Shards.Count);
-            StripeRange current = range;
-            range = current.Next(maxStripes);
-            reading = range.IsEmpty ? Task.FromResult<StripeRun?>(null) : ReadAsync(index, range, cancellationToken);
-            bool isHandedOn = false;
-            try
-            {
-                if (opening is null)
-                {
-                    await StartAsync();
-                }
-
-                // Decrypting takes about as long as sending, so send each stripe while the next one is decrypted.
-                int sent = 0;
-                for (; opening is not null && sent < current.StripeCount - 1; sent++)
-                {
-                    current.CopyTo(run, sent..(sent + 1), destination, opening);
-                    await destination.FlushAsync(cancellationToken);
-                }
-
-                current.CopyTo(run, sent.., destination, opening);
-                run.Verify();
-                FlushResult flushed = await destination.FlushAsync(cancellationToken);
-                isHandedOn = !range.IsEmpty && !flushed.IsCompleted;
-                if (!isHandedOn)
-                {
-                    return !flushed.IsCompleted;
-                }
-            }
-            finally
-            {
-                if (!isHandedOn)
-                {
-                    (await reading)?.Dispose();
-                }
-            }
+            await StartAsync();
         }
+
+        // Decrypting takes about as long as sending, so send each stripe while the next one is decrypted.
+        int sent = 0;
+        for (; opening is not null && sent < range.StripeCount - 1; sent++)
+        {
+            range.CopyTo(run, sent..(sent + 1), destination, opening);
+            await destination.FlushAsync(cancellationToken);
+        }
+
+        range.CopyTo(run, sent.., destination, opening);
+        run.Verify();
+        return !(await destination.FlushAsync(cancellationToken)).IsCompleted;
     }
 
-    private async ValueTask<StripeRun?> ReadAgainAsync(int index, StripeRange range, CancellationToken cancellationToken)
+    /// <exception cref="DataUnavailableException">The step cannot be read.</exception>
+    private async ValueTask<(StripeRange, StripeRun)> ReadAgainAsync(PieceSpan span, long offset, CancellationToken cancellationToken)
     {
         TimeProvider time = engine.Environment.Time;
         long started = time.GetTimestamp();
-        StripeRun? run = null;
-        if (_open is { HasContradiction: true } && await engine.TryRepairContentAsync(key, value, cancellationToken))
+        for (bool isFirst = true; ;)
         {
-            await CloseAsync();
-            run = await ReadAsync(index, range, cancellationToken);
-        }
+            await DropStepsAsync();
+            bool isRepaired =
+                isFirst && _open is { HasContradiction: true } && await engine.TryRepairContentAsync(key, value, cancellationToken);
+            isFirst = false;
+            if (!isRepaired && !IsLost && time.GetElapsedTime(started) < ReturnPatience)
+            {
+                await Task.Delay(ReturnPause, time, cancellationToken);
+            }
+            else if (!isRepaired)
+            {
+                DataPiece piece = _pieces[span.Index];
+                isFirst = await TrySwitchAsync(cancellationToken) ? true : throw new DataUnavailableException(
+                    $"Data {piece.Id} cannot be read: "
+                    + (_open is { HasContradiction: true }
+                        ? "its shards contradict each other."
+                        : $"fewer than {piece.Code.DataShards} of its shards are available."));
+                started = time.GetTimestamp();
+            }
 
-        while (run is null && !IsLost && time.GetElapsedTime(started) < ReturnPatience)
-        {
-            await Task.Delay(ReturnPause, time, cancellationToken);
             await CloseAsync();
-            run = await ReadAsync(index, range, cancellationToken);
+            if (await TakeStepAsync(span, offset, cancellationToken) is (var range, { } run))
+            {
+                return (range, run);
+            }
         }
-
-        return run;
     }
 
-    private Task<StripeRun?> ReadAsync(int index, StripeRange range, CancellationToken cancellationToken) =>
-        Open(index).ReadAsync(range.ColumnOffset, range.ColumnLength, range.Shards, cancellationToken).AsTask();
+    private ValueTask<(StripeRange, StripeRun?)> TakeStepAsync(PieceSpan span, long offset, CancellationToken cancellationToken) =>
+        (_steps is { IsEmpty: false } steps ? steps : StartSteps(span, offset, cancellationToken)).TakeAsync();
+
+    private ReadSteps StartSteps(PieceSpan span, long offset, CancellationToken cancellationToken) =>
+        _steps = new ReadSteps(engine.Environment, PlanSteps(span, offset), _partition.GetRoundTrip, cancellationToken);
+
+    // The plan ends with a piece on this node's drives, because the next one may be sent straight from the cache.
+    private IEnumerable<(PieceShards, StripeRange)> PlanSteps(PieceSpan span, long offset)
+    {
+        for (PieceShards shards = Open(span); ; offset = span.Offset)
+        {
+            int maxStripes = TransferMemory.CountStripes(engine.Environment.Memory, shards.Piece.Code, span.End - offset);
+            StripeRange range = StripeRange.First(shards.Geometry, offset, span.End - offset, maxStripes);
+            for (; !range.IsEmpty; range = range.Next(maxStripes))
+            {
+                yield return (shards, range);
+            }
+
+            if (!IsRemote(span) || FindSpan(span.Index + 1, 0, span.Rest) is not { } next)
+            {
+                yield break;
+            }
+
+            span = next;
+            shards = LimitReadAhead(Create(span), span);
+            (_following ??= new()).Enqueue(shards);
+        }
+    }
 
     private Task StartAsync()
     {
@@ -356,10 +432,14 @@ internal sealed class ObjectDataReader(
         return start?.Invoke() ?? Task.CompletedTask;
     }
 
-    private PieceShards Open(int index)
+    private PieceShards Open(PieceSpan span) => LimitReadAhead(_open ??= Create(span), span);
+
+    private PieceShards Create(PieceSpan span) =>
+        new(engine, _partition, _pieces[span.Index], InlineOf(span.Index)) { IsChecked = IsChecked };
+
+    private static PieceShards LimitReadAhead(PieceShards shards, PieceSpan span)
     {
-        _open ??= new PieceShards(engine, _partition, _pieces[index], InlineOf(index)) { IsChecked = IsChecked };
-        _open.ReadAheadLimit = (((_end - 1) / _open.Geometry.StripeSize) + 1) * StripeGeometry.ChunkSize;
-        return _open;
+        shards.ReadAheadLimit = (((span.End - 1) / shards.Geometry.StripeSize) + 1) * StripeGeometry.ChunkSize;
+        return shards;
     }
 }

@@ -23,7 +23,7 @@ internal sealed class PieceOpening : IDisposable
     /// <param name="cipher">The cipher of the piece. This object disposes it.</param>
     /// <param name="piece">The piece. Its size is that of the encrypted bytes.</param>
     /// <param name="offset">The start of the range in the plaintext.</param>
-    /// <param name="length">The length of the range. It must not be 0.</param>
+    /// <param name="length">The length of the range. <see cref="PieceSpan"/> says which stored bytes the caller must append.</param>
     public PieceOpening(PieceCipher cipher, DataPiece piece, long offset, long length)
     {
         _cipher = cipher;
@@ -31,20 +31,7 @@ internal sealed class PieceOpening : IDisposable
         _block = offset / SealedSizes.Content;
         _skipped = (int)(offset % SealedSizes.Content);
         _left = length;
-        Offset = _block * SealedSizes.Block;
-
-        // A range that reaches the end includes the last block even if that block is empty, because the block proves
-        // that the data was not truncated.
-        long end = offset + length;
-        long blocks = (end + SealedSizes.Content - 1) / SealedSizes.Content;
-        Length = (end == SealedSizes.ContentOf(piece.Size) ? piece.Size : Math.Min(piece.Size, blocks * SealedSizes.Block)) - Offset;
     }
-
-    /// <summary>The offset, in the encrypted piece, of the blocks that contain the range.</summary>
-    public long Offset { get; }
-
-    /// <summary>The total length of those blocks.</summary>
-    public long Length { get; }
 
     /// <summary>Consumes the next encrypted bytes, and writes the plaintext that lies within the range.</summary>
     /// <exception cref="DataUnavailableException">A block is not the one that was encrypted.</exception>

@@ -13,7 +13,7 @@ namespace Cairn.Objects.Engine.Data;
 /// Invariants: all returned bytes were verified by a drive, or were computed from verified bytes. A shard is never
 /// used under another index than the one that its drive has recorded.
 /// Failure: a drive that has failed once is not asked again. To retry it, create a new instance.
-/// Concurrency: one ReadAsync at a time. Abandoned calls to drives may still be in flight, and the readers are closed
+/// Concurrency: several reads may run at once. Abandoned calls to drives may still be in flight, and the readers are closed
 /// only after those calls have ended.
 /// </remarks>
 internal sealed class PieceShards : IAsyncDisposable
@@ -25,6 +25,7 @@ internal sealed class PieceShards : IAsyncDisposable
     private readonly Partition _partition;
     private readonly IReadOnlyList<ReadOnlyMemory<byte>?> _inline;
     private readonly Task<DriveResult<IShardReader>>?[] _readers;
+    private readonly IShardReader?[] _earlyReaders;
     private readonly Lock _gate = new();
     private readonly long _shardLength;
     private PositionSet _failed;
@@ -49,6 +50,7 @@ internal sealed class PieceShards : IAsyncDisposable
         Geometry = new StripeGeometry(piece.Size, piece.Code.DataShards);
         _shardLength = Geometry.ShardLength;
         _readers = new Task<DriveResult<IShardReader>>?[partition.Width];
+        _earlyReaders = new IShardReader?[partition.Width];
     }
 
     public DataPiece Piece { get; }
@@ -119,9 +121,13 @@ internal sealed class PieceShards : IAsyncDisposable
                 await round.WaitHedgedAsync(IsOpening(round.Outstanding), cancellationToken);
             }
 
-            _failed |= round.Failed;
-            _previous = round.Present;
-            _previousOffset = offset;
+            lock (_gate)
+            {
+                _failed |= round.Failed;
+                _previous = round.Present;
+                _previousOffset = offset;
+            }
+
             if (round.IsServed && IsChecked && Code.DataShards > 1 && length > 0 && !(round.Present & _unproven).IsEmpty
                 && !await AgreeAsync(run, round.Present))
             {
@@ -157,7 +163,10 @@ internal sealed class PieceShards : IAsyncDisposable
             {
                 bool isRead = (await ReadAsync(position, further)).IsOk;
                 read = isRead ? read.With(position) : read;
-                _failed = isRead ? _failed : _failed.With(position);
+                lock (_gate)
+                {
+                    _failed = isRead ? _failed : _failed.With(position);
+                }
             }
         }
 
@@ -203,7 +212,10 @@ internal sealed class PieceShards : IAsyncDisposable
                     && weakest != Evidence.Proof && evidence <= weakest;
                 if (read.Contains(index))
                 {
-                    _duplicates = _duplicates.With(position);
+                    lock (_gate)
+                    {
+                        _duplicates = _duplicates.With(position);
+                    }
                 }
                 else if (present.Count < Code.DataShards && (await ReadAsync(position, index, run)).IsOk)
                 {
@@ -217,8 +229,13 @@ internal sealed class PieceShards : IAsyncDisposable
                 }
             }
 
-            HasContradiction = read != present && !Agree(run, present, further, read);
-            if (HasContradiction || present.Count < Code.DataShards)
+            if (read != present && !Agree(run, present, further, read))
+            {
+                HasContradiction = true;
+                return null;
+            }
+
+            if (present.Count < Code.DataShards)
             {
                 return null;
             }
@@ -278,33 +295,23 @@ internal sealed class PieceShards : IAsyncDisposable
 
         try
         {
-            DriveResult<IShardReader> opened = await OpenAsync(position);
-            if (!opened.IsOk)
+            // The read follows the request to open the shard at once, and its bytes are used only if that shard is the right one.
+            Task<DriveResult<IShardReader>> opening = OpenAsync(position);
+            Task<DriveResult<ShardBytes>>? early =
+                !opening.IsCompleted && _earlyReaders[position] is { } reader ? FetchAsync(position, reader, run).AsTask() : null;
+            DriveResult<IShardReader> opened = await opening;
+            DriveFault fault = Check(position, opened, isAnyIndex: index is not null);
+            if (fault != DriveFault.None)
             {
-                return Failed(position, opened.Fault);
-            }
-
-            if (!Fits(opened.Value))
-            {
-                return Failed(position, DriveFault.Corrupt);
-            }
-
-            if (index is null && _partition.Drives[position].IsMisplaced(opened.Value))
-            {
-                return Failed(position, DriveFault.Corrupt, isMisplaced: true);
-            }
-
-            if (!opened.Value.IsProven)
-            {
-                lock (_gate)
+                if (early is not null && await early is { IsOk: true } unusable)
                 {
-                    _unproven = _unproven.With(position);
+                    unusable.Value.Owner.Dispose();
                 }
+
+                return fault;
             }
 
-            opened.Value.LimitReadAhead(ReadAheadLimit);
-            DriveResult<ShardBytes> read = await _partition.Drives[position].FetchShardAsync(
-                opened.Value, run.Offset, run.Length);
+            DriveResult<ShardBytes> read = early is null ? await FetchAsync(position, opened.Value, run) : await early;
             if (!read.IsOk)
             {
                 return Failed(position, read.Fault);
@@ -378,6 +385,35 @@ internal sealed class PieceShards : IAsyncDisposable
 
     public ValueTask DisposeAsync() => ReleaseAsync();
 
+    private DriveFault Check(int position, DriveResult<IShardReader> opened, bool isAnyIndex)
+    {
+        if (!opened.IsOk || !Fits(opened.Value))
+        {
+            return Failed(position, opened.IsOk ? DriveFault.Corrupt : opened.Fault);
+        }
+
+        if (!isAnyIndex && _partition.Drives[position].IsMisplaced(opened.Value))
+        {
+            return Failed(position, DriveFault.Corrupt, isMisplaced: true);
+        }
+
+        if (!opened.Value.IsProven)
+        {
+            lock (_gate)
+            {
+                _unproven = _unproven.With(position);
+            }
+        }
+
+        return DriveFault.None;
+    }
+
+    private ValueTask<DriveResult<ShardBytes>> FetchAsync(int position, IShardReader reader, StripeRun run)
+    {
+        reader.LimitReadAhead(ReadAheadLimit);
+        return _partition.Drives[position].FetchShardAsync(reader, run.Offset, run.Length);
+    }
+
     private bool Fits(IShardReader shard) =>
         shard.Length == _shardLength && (shard.Label is not { DataShards: > 0 } label || label.DataShards == Piece.Code.DataShards);
 
@@ -419,7 +455,7 @@ internal sealed class PieceShards : IAsyncDisposable
     {
         lock (_gate)
         {
-            return _readers[position] ??= _partition.Drives[position].OpenShardAsync(Piece.Id).AsTask();
+            return _readers[position] ??= _partition.Drives[position].OpenShardAsync(Piece.Id, out _earlyReaders[position]).AsTask();
         }
     }
 

@@ -29,6 +29,9 @@ internal sealed record StagedData
     /// <summary>For large data, bit i is set if the drive at position i holds its shard durably.</summary>
     public uint SealedPositions { get; init; }
 
+    /// <summary>The further shards that are still being written. Their drives are asked to accept once they have them.</summary>
+    public LateShards? Late { get; init; }
+
     /// <summary>The piece may have more parity than its storage class, because drives were missing.</summary>
     public bool HasExtraParity { get; init; }
 }

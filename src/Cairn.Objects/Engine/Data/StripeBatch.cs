@@ -23,28 +23,31 @@ internal sealed class StripeBatch : IDisposable
 {
     private const int ChunkSize = StripeGeometry.ChunkSize;
 
+    /// <summary>Each batch has a fixed cost, and no shorter one is worth it.</summary>
+    private const int MinChunks = 4;
+
     private readonly BufferGroup _buffers = new();
     private readonly DataId _data;
     private readonly long _firstStripe;
     private readonly ErasureCode _code;
     private readonly PieceCipher? _cipher;
     private readonly Memory<byte> _payload;
-    private readonly Memory<byte> _content;
     private readonly Memory<byte> _parity;
     private readonly Crc64Nvme[] _arrived;
+    private Memory<byte> _content;
     private int _filled;
     private bool _isEnded;
 
     /// <param name="data">The piece that the batch belongs to.</param>
-    /// <param name="index">How many batches of the piece come before this one.</param>
+    /// <param name="firstStripe">How many stripes of the piece come before this batch.</param>
     /// <param name="code">The erasure code for the payload.</param>
-    /// <param name="stripes">The number of stripes in each full batch of the piece.</param>
+    /// <param name="stripes">The number of stripes for which the batch has space.</param>
     /// <param name="cipher">Encrypts the content into the payload. If null, they are the same bytes.</param>
-    public StripeBatch(DataId data, long index, ErasureCode code, int stripes, PieceCipher? cipher)
+    public StripeBatch(DataId data, long firstStripe, ErasureCode code, int stripes, PieceCipher? cipher)
     {
         int chunks = stripes * code.DataShards;
         _data = data;
-        _firstStripe = index * stripes;
+        _firstStripe = firstStripe;
         _code = code;
         _cipher = cipher;
         _payload = _buffers.Rent(chunks * ChunkSize);
@@ -71,9 +74,9 @@ internal sealed class StripeBatch : IDisposable
 
     public bool IsFull => _filled == _content.Length;
 
-    private int StripeSize => _code.DataShards * ChunkSize;
+    public int StripeCount => (Length + StripeSize - 1) / StripeSize;
 
-    private int StripeCount => (Length + StripeSize - 1) / StripeSize;
+    private int StripeSize => _code.DataShards * ChunkSize;
 
     /// <summary>Adds the bytes that were just written to <see cref="Free"/>, and updates their checksums.</summary>
     public void Advance(int count)
@@ -85,6 +88,15 @@ internal sealed class StripeBatch : IDisposable
             _arrived[_filled / ChunkSize].Append(_content.Span.Slice(_filled, length));
             _filled += length;
         }
+    }
+
+    /// <summary>Makes the batch full as soon as it consists of whole stripes.</summary>
+    public void Shorten()
+    {
+        int chunk = _cipher is null ? ChunkSize : SealedSizes.Content;
+        int stripe = _code.DataShards * chunk;
+        int stripes = (Math.Max(_filled, MinChunks * chunk) + stripe - 1) / stripe;
+        _content = _content[..Math.Min(_content.Length, stripes * stripe)];
     }
 
     /// <summary>Marks this batch as the last one of the body.</summary>

@@ -60,8 +60,8 @@ internal readonly record struct StripeRange
 
     public int StripeCount => _stripes;
 
-    /// <summary>The offset in the piece of the first byte that this step delivers.</summary>
-    public long Offset => Math.Max(_offset, _firstStripe * _geometry.StripeSize);
+    /// <summary>The offset in the piece behind the last byte that this step delivers.</summary>
+    public long End => Math.Min(_end, (_firstStripe + _stripes) * _geometry.StripeSize);
 
     /// <summary>The offset of the first column in each shard.</summary>
     public long ColumnOffset { get; private init; }

@@ -28,7 +28,7 @@ internal static class CrawlRule
 
         // The calls of other nodes also lengthen the time between this node's responses. Records pass the queue of
         // shards, so they are slow only if the device is.
-        bool isShared = !partition.Find(static drive => drive.Distance > 0).IsEmpty;
+        bool isShared = partition.HasRemoteDrive(partition.Width);
         TimeSpan record = timing.QueueOf(DriveCall.Write).Latency.Mean;
         int ahead = 0;
         foreach (int peer in peers)

@@ -128,10 +128,17 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
             ? Guard(drive.At(epoch).ListAsync(request, timing.Deadline()), DriveCall.List)
             : Absent<ListReply>();
 
-    public ValueTask<DriveResult<IShardWriter>> CreateShardAsync(ShardId shard, long sizeHint) =>
-        _drive is { } drive
-            ? Guard(drive.CreateShardAsync(shard, sizeHint, timing.Deadline()), DriveCall.WriteShard)
-            : Absent<IShardWriter>();
+    /// <inheritdoc cref="Replica.CreateShardAsync(ShardId, long, out IShardWriter?)"/>
+    public ValueTask<DriveResult<IShardWriter>> CreateShardAsync(ShardId shard, long sizeHint, out IShardWriter? early)
+    {
+        early = null;
+        return _drive switch
+        {
+            ILinkedDrive drive => Guard(drive.CreateShardAsync(shard, sizeHint, out early, timing.Deadline()), DriveCall.WriteShard),
+            { } drive => Guard(drive.CreateShardAsync(shard, sizeHint, timing.Deadline()), DriveCall.WriteShard),
+            null => Absent<IShardWriter>(),
+        };
+    }
 
     public ValueTask<DriveResult<IShardWriter>> ReplaceShardAsync(ShardId shard, long size) =>
         _drive is { } drive
@@ -144,10 +151,19 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
     public ValueTask<DriveFault> AdmitLostShardAsync(DataId data, long size) =>
         _drive is { } drive ? Guard(drive.AdmitLostShardAsync(data, size, timing.Deadline()), DriveCall.Write) : Absent();
 
-    public ValueTask<DriveResult<IShardReader>> OpenShardAsync(DataId data) =>
-        _drive is { } drive
-            ? Guard(drive.OpenShardAsync(data, timing.Deadline()), DriveCall.ReadShard)
-            : Absent<IShardReader>();
+    public ValueTask<DriveResult<IShardReader>> OpenShardAsync(DataId data) => OpenShardAsync(data, out _);
+
+    /// <inheritdoc cref="Replica.OpenShardAsync(DataId, out IShardReader?)"/>
+    public ValueTask<DriveResult<IShardReader>> OpenShardAsync(DataId data, out IShardReader? early)
+    {
+        early = null;
+        return _drive switch
+        {
+            ILinkedDrive drive => Guard(drive.OpenShardAsync(data, out early, timing.Deadline()), DriveCall.ReadShard),
+            { } drive => Guard(drive.OpenShardAsync(data, timing.Deadline()), DriveCall.ReadShard),
+            null => Absent<IShardReader>(),
+        };
+    }
 
     public ValueTask<DriveResult<IShardHold>> HoldShardsAsync(IReadOnlyList<DataId> data) =>
         _drive is { } drive
@@ -159,7 +175,11 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
 
     public ValueTask<DriveFault> WriteShardAsync(IShardWriter writer, IReadOnlyList<ReadOnlyMemory<byte>> runs)
     {
-        timing.Ejection.NoteShardData();
+        if (writer.IsCreated)
+        {
+            timing.Ejection.NoteShardData();
+        }
+
         return Guard(writer.WriteAsync(runs, timing.Deadline()), DriveCall.WriteShard);
     }
 

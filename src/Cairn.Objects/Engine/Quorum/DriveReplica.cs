@@ -54,9 +54,15 @@ internal sealed class DriveReplica : Replica
         Drive.ForgetAsync(key, slot, ballot);
 
     public override ValueTask<DriveResult<IShardWriter>> CreateShardAsync(ShardId shard, long sizeHint) =>
-        Drive.CreateShardAsync(shard, sizeHint);
+        Drive.CreateShardAsync(shard, sizeHint, out _);
+
+    public override ValueTask<DriveResult<IShardWriter>> CreateShardAsync(ShardId shard, long sizeHint, out IShardWriter? early) =>
+        Drive.CreateShardAsync(shard, sizeHint, out early);
 
     public override ValueTask<DriveResult<IShardReader>> OpenShardAsync(DataId data) => Drive.OpenShardAsync(data);
+
+    public override ValueTask<DriveResult<IShardReader>> OpenShardAsync(DataId data, out IShardReader? early) =>
+        Drive.OpenShardAsync(data, out early);
 
     public override ValueTask<DriveResult<IShardHold>> HoldShardsAsync(IReadOnlyList<DataId> data) =>
         Drive.HoldShardsAsync(data);

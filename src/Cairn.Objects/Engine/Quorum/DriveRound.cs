@@ -167,6 +167,9 @@ internal abstract class DriveRound<TReply> : WatchedRound
     /// </summary>
     protected abstract bool AssessLate(TimeSpan age);
 
+    /// <summary>Returns false if a successful call has not reached its drive yet. It is called under the lock.</summary>
+    protected virtual bool IsFromDrive(int position) => true;
+
     /// <summary>Called outside the lock when the last response has arrived.</summary>
     protected virtual void OnFinished()
     {
@@ -234,7 +237,7 @@ internal abstract class DriveRound<TReply> : WatchedRound
                 GivenUp = isGivenUp ? GivenUp.With(position) : GivenUp;
                 if (reply.IsOk)
                 {
-                    _pace.NoteAnswer(position);
+                    _pace.NoteAnswer(position, IsFromDrive(position));
                 }
 
                 bool isEnough = Assess();
@@ -280,7 +283,8 @@ internal abstract class DriveRound<TReply> : WatchedRound
         return _waiter;
     }
 
-    private void Settle(TimeSpan age)
+    /// <summary>Decides the round if it may continue without the outstanding drives.</summary>
+    protected void Settle(TimeSpan age)
     {
         TaskCompletionSource? waiter;
         bool isDecided;

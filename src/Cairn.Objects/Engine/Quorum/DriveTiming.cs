@@ -91,6 +91,8 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
     /// </summary>
     public DriveEjection Ejection { get; } = new(time);
 
+    public LateShardLimit LateShards { get; } = new();
+
     /// <summary>
     /// The drive is quarantined: it is asked only if the others are too few. A write that reaches its quorum without
     /// the drive is recorded as missed.

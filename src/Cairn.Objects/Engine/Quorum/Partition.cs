@@ -72,6 +72,12 @@ internal sealed class Partition
     /// </summary>
     public Partition AsLeaving => _asLeaving ??= new Partition(this, [.. Drives.Select(replica => replica.Members[0])]);
 
+    /// <summary>Returns the time that an empty call to the farthest drive takes.</summary>
+    public TimeSpan GetRoundTrip() => Drives.Max(static drive => drive.RoundTrip);
+
+    /// <summary>Returns whether one of the first positions is on another node.</summary>
+    public bool HasRemoteDrive(int positions) => !(Find(static drive => drive.Distance > 0) & PositionSet.First(positions)).IsEmpty;
+
     /// <summary>Returns the partition with other drives at its positions. It must be used only to read shards.</summary>
     public Partition WithSources(Replica[] drives) => new(this, drives);
 

@@ -44,6 +44,12 @@ internal abstract class Replica
     /// </summary>
     public bool IsJoint => Members.Count > 1;
 
+    /// <summary>The time that an empty call takes. It is zero for a drive of this node.</summary>
+    public TimeSpan RoundTrip => (Members[0].Drive.Drive as ILinkedDrive)?.RoundTrip ?? TimeSpan.Zero;
+
+    /// <summary>Whether other nodes report that the position's drives keep up, so that a late call waits only for a link.</summary>
+    public bool IsKeepingUp() => Members.All(static member => member.Drive.Drive is ILinkedDrive drive && drive.IsKeepingUp());
+
     /// <summary>
     /// Whether an accept counts although the drive responded that it does not vote (DriveHandle.IsRestedFor).
     /// </summary>
@@ -65,7 +71,21 @@ internal abstract class Replica
 
     public abstract ValueTask<DriveResult<IShardWriter>> CreateShardAsync(ShardId shard, long sizeHint);
 
+    /// <summary>Creates a shard. A drive of another node also provides its writer at once, as <see cref="ILinkedDrive"/> says.</summary>
+    public virtual ValueTask<DriveResult<IShardWriter>> CreateShardAsync(ShardId shard, long sizeHint, out IShardWriter? early)
+    {
+        early = null;
+        return CreateShardAsync(shard, sizeHint);
+    }
+
     public abstract ValueTask<DriveResult<IShardReader>> OpenShardAsync(DataId data);
+
+    /// <summary>Opens a shard. A drive of another node also provides its reader at once, as <see cref="ILinkedDrive"/> says.</summary>
+    public virtual ValueTask<DriveResult<IShardReader>> OpenShardAsync(DataId data, out IShardReader? early)
+    {
+        early = null;
+        return OpenShardAsync(data);
+    }
 
     public abstract ValueTask<DriveResult<IShardHold>> HoldShardsAsync(IReadOnlyList<DataId> data);
 

@@ -6,7 +6,7 @@ namespace Cairn.Objects.Engine.Quorum;
 /// <remarks>
 /// Only the drives that were asked at the start take part. Only successful responses count, because a call to an
 /// offline drive fails at once. If all drives are slow, none is late. Background calls wait by design, so they are
-/// never late.
+/// never late. Lateness that a full link explains quarantines no drive.
 /// Concurrency: all methods except NoteWaiting run under the round's lock.
 /// </remarks>
 internal struct RoundPace(Partition partition, TimeProvider time)
@@ -31,7 +31,9 @@ internal struct RoundPace(Partition partition, TimeProvider time)
         _started = time.GetTimestamp();
     }
 
-    public void NoteAnswer(int position)
+    /// <param name="position">The drive whose call has succeeded.</param>
+    /// <param name="isFromDrive">If false, the call was only queued for the drive, which shows nothing about it.</param>
+    public void NoteAnswer(int position, bool isFromDrive)
     {
         if (!_asked.Contains(position))
         {
@@ -44,6 +46,11 @@ internal struct RoundPace(Partition partition, TimeProvider time)
         if (_boundTicks == 0 && _answers * 2 >= _asked.Count)
         {
             Volatile.Write(ref _boundTicks, Math.Max(LateFloor.Ticks, age.Ticks * LateFactor));
+        }
+
+        if (!isFromDrive)
+        {
+            return;
         }
 
         DriveTiming timing = partition.Drives[position].Timing;
@@ -74,8 +81,8 @@ internal struct RoundPace(Partition partition, TimeProvider time)
 
         foreach (int position in outstanding & _asked)
         {
-            DriveTiming timing = partition.Drives[position].Timing;
-            timing.Ejection.NoteLate(_call.IsWrite(), timing.HasProgress(_call, age));
+            Replica drive = partition.Drives[position];
+            drive.Timing.Ejection.NoteLate(_call.IsWrite(), drive.IsKeepingUp() || drive.Timing.HasProgress(_call, age));
         }
     }
 }

@@ -21,7 +21,7 @@ internal sealed record ClusterFaults
     /// <summary>The network falls into parts: two, two with a node that hears both, or one that hears and is not heard.</summary>
     public bool Partitions { get; init; }
 
-    /// <summary>Links become slow and uneven, and lose what they carry.</summary>
+    /// <summary>Links become slow, narrow and uneven, and lose what they carry.</summary>
     public bool BadLinks { get; init; }
 
     /// <summary>Connections break.</summary>

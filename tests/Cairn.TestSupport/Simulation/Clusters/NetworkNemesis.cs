@@ -13,12 +13,14 @@ internal sealed class NetworkNemesis
 {
     private readonly SimCluster _cluster;
     private readonly SimRandom _random;
+    private readonly SimRandom _rates;
     private readonly string[] _hosts;
 
     public NetworkNemesis(SimCluster cluster, ClusterFaults plan, SimRandom random)
     {
         _cluster = cluster;
         _random = random;
+        _rates = SimRandom.Named(cluster.World.Seed, "link rates");
         _hosts = [.. Enumerable.Range(0, cluster.Count).Select(node => SimCluster.AddressOf(node).Host)];
         cluster.Network.Faults.Quality = new LinkQuality
         {
@@ -55,6 +57,8 @@ internal sealed class NetworkNemesis
             Loss = _random.Pick([0, 0, 0.002, 0.02]),
             Detour = _random.Pick([0, 0.01, 0.1]),
             Break = _random.Pick([0, 0.01]),
+            BytesPerSecond = _rates.Pick([0, 12_500_000, 1_000_000, 200_000]),
+            ShardBytesInFlight = _rates.Pick([0, 1 << 20]),
         };
         string victim = _random.Pick(_hosts);
         string[] others = [.. _hosts.Where(host => host != victim && _random.Chance(0.5))];

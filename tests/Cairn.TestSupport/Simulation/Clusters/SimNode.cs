@@ -287,7 +287,7 @@ internal sealed class SimNode
             .. Enumerable.Range(0, _cluster.Count).Select(other => other == _number ? null : new RemoteNode(
                 new NodeLink(SimCluster.AddressOf(other), _cluster.Network.TransportOf(process, Address), parts),
                 process.Time,
-                new RemoteDriveOptions())),
+                new RemoteDriveOptions { SpareMemory = environment.Memory.Windows })),
         ];
         JobService jobs = new(Name);
         ClusterQuestions questions = new(Name, process.Time);

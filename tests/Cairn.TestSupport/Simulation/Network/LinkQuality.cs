@@ -17,6 +17,9 @@ internal sealed record LinkQuality
     /// <summary>The rate of each connection, or 0 for no limit.</summary>
     public long BytesPerSecond { get; init; }
 
+    /// <summary>The bytes of shards that a connection carries at a time. Further ones wait for their turn, as in production.</summary>
+    public long ShardBytesInFlight { get; init; } = 1 << 20;
+
     /// <summary>Chance that a packet is lost, or a frame delayed until it is sent again.</summary>
     public double Loss { get; init; }
 

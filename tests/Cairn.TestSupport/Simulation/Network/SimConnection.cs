@@ -4,7 +4,8 @@ namespace Cairn.TestSupport.Simulation.Network;
 
 /// <summary>One end of a connection between two processes of a world.</summary>
 /// <remarks>
-/// Invariants: without datagrams, what arrives is a prefix of what was sent. What is lost or does not get through is sent
+/// Invariants: without datagrams, what arrives is a prefix of what was sent, and a frame with a flow is sent when it is its turn.
+/// What is lost or does not get through is sent
 /// again, as by TCP: it arrives late, with all that is behind it, also when its sender has died meanwhile; and it may
 /// arrive at an end that was given up long ago.
 /// </remarks>
@@ -24,7 +25,9 @@ internal sealed class SimConnection : IFrameConnection
     private TimeSpan _resend = FirstResend;
     private TaskCompletionSource? _wanted;
     private readonly List<TaskCompletionSource> _room = [];
+    private readonly FairQueue<Turn> _turns = new();
     private long _onTheWay;
+    private long _flowingBytes;
     private long _lastDue;
     private bool _hasVanished;
     private bool _isEnded;
@@ -56,6 +59,15 @@ internal sealed class SimConnection : IFrameConnection
     public async ValueTask<bool> SendAsync(Frame frame, CancellationToken cancellationToken)
     {
         _network.World.AssertInside();
+        if (frame.Flow is { } flow)
+        {
+            Turn turn = new(frame, new(TaskCreationOptions.RunContinuationsAsynchronously));
+            _turns.Add(turn, frame.PayloadLength, flow);
+            SendTurns();
+            await WaitAsync(turn.Sent, cancellationToken);
+            return !_isEnded;
+        }
+
         while (!_isEnded && _onTheWay > MaxQueuedBytes)
         {
             TaskCompletionSource room = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -92,7 +104,7 @@ internal sealed class SimConnection : IFrameConnection
         {
             if (_arrived.TryDequeue(out Frame? frame))
             {
-                _other.Release(frame.PayloadLength);
+                _other.Release(frame);
                 return frame;
             }
 
@@ -155,7 +167,7 @@ internal sealed class SimConnection : IFrameConnection
             End();
         }
 
-        _onTheWay += frame.PayloadLength;
+        (frame.Flow is null ? ref _onTheWay : ref _flowingBytes) += frame.PayloadLength;
         if (quality.IsDatagram && _network.Chance(quality.Duplication))
         {
             Frame copy = Frame.RentReceived(frame.PayloadLength);
@@ -241,9 +253,26 @@ internal sealed class SimConnection : IFrameConnection
         _wanted?.TrySetResult();
     }
 
-    private void Release(int bytes)
+    private void SendTurns()
     {
-        _onTheWay -= bytes;
+        while (_turns.Count > 0 && (_isEnded || _flowingBytes <= Quality.ShardBytesInFlight))
+        {
+            (Frame frame, TaskCompletionSource sent) = _turns.Take();
+            if (sent.TrySetResult())
+            {
+                Send(frame);
+            }
+            else
+            {
+                frame.Dispose();
+            }
+        }
+    }
+
+    private void Release(Frame frame)
+    {
+        (frame.Flow is null ? ref _onTheWay : ref _flowingBytes) -= frame.PayloadLength;
+        SendTurns();
         if (_onTheWay <= MaxQueuedBytes)
         {
             WakeSenders();
@@ -255,6 +284,7 @@ internal sealed class SimConnection : IFrameConnection
         _isEnded = true;
         _network.Remove(this);
         _wanted?.TrySetResult();
+        SendTurns();
         WakeSenders();
     }
 
@@ -263,4 +293,6 @@ internal sealed class SimConnection : IFrameConnection
         _room.ForEach(room => room.TrySetResult());
         _room.Clear();
     }
+
+    private sealed record Turn(Frame Frame, TaskCompletionSource Sent);
 }

@@ -104,7 +104,8 @@ public sealed class PieceCipherTests
         DataPiece described = new(Id, piece.Length, new ErasureCode(2, 2));
         using PieceOpening opening = new(cipher ?? Key.CipherOf(Id, partNumber: 0), described, offset, length);
         ArrayBufferWriter<byte> opened = new();
-        ReadOnlySpan<byte> blocks = piece.AsSpan((int)opening.Offset, (int)opening.Length);
+        PieceSpan span = PieceSpan.Find([described], isSealed: true, index: 0, offset, length) ?? new() { End = piece.Length };
+        ReadOnlySpan<byte> blocks = piece.AsSpan((int)span.Offset..(int)span.End);
         while (!blocks.IsEmpty)
         {
             int run = random is null ? blocks.Length : Math.Min(blocks.Length, 1 + random.Next(100_000));

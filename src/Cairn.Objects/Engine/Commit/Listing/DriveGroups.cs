@@ -16,23 +16,25 @@ internal sealed class DriveGroups
     private readonly int[][] _groupsOf;
     private readonly (int Group, int Partner)[][] _jointGroupsOf;
 
-    public DriveGroups(StoreLayout layout)
+    /// <param name="layout">The layout.</param>
+    /// <param name="only">If given, all other partitions are ignored.</param>
+    public DriveGroups(StoreLayout layout, int? only = null)
     {
         int driveCount = layout.Drives.Count;
         List<int>[] groupsOf = [.. Enumerable.Range(0, driveCount).Select(_ => new List<int>())];
         List<(int, int)>[] jointGroupsOf = [.. Enumerable.Range(0, driveCount).Select(_ => new List<(int, int)>())];
-        ushort[] ahead = layout.TableAhead();
         foreach (QuorumRule rule in layout.QuorumRules.Distinct())
         {
             // The bytes of a partition's sorted positions serve as a string, so a known group costs no allocation.
             var known = new HashSet<string>(StringComparer.Ordinal).GetAlternateLookup<ReadOnlySpan<char>>();
             uint[] positions = new uint[rule.Width];
-            for (int partition = 0; partition < StoreLayout.PartitionCount; partition++)
+            for (int partition = only ?? 0; partition < (only + 1 ?? StoreLayout.PartitionCount); partition++)
             {
                 ReadOnlySpan<ushort> drives = layout.DrivesOf(partition);
                 for (int position = 0; position < positions.Length; position++)
                 {
-                    positions[position] = ((uint)drives[position] << 16) | ahead[(partition * layout.Width) + position];
+                    int ahead = layout.JointAt(partition, position)?.Arriving ?? drives[position];
+                    positions[position] = ((uint)drives[position] << 16) | (uint)ahead;
                 }
 
                 Array.Sort(positions);

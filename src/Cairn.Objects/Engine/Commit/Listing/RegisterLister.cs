@@ -17,11 +17,13 @@ internal sealed class RegisterLister(StoreEngine engine, RegisterReader reader)
 
     /// <param name="request">The range and the options of the listing.</param>
     /// <param name="placement">The one layout under which all drives are called.</param>
+    /// <param name="partition">The partition of all registers in the range, if they share one. Only its drives are asked.</param>
     /// <param name="cancellationToken">Cancels the listing. No partial page is returned.</param>
     public async ValueTask<ObjectResult<RegisterPage>> ListAsync(
-        ListRequest request, StorePlacement placement, CancellationToken cancellationToken)
+        ListRequest request, StorePlacement placement, int? partition, CancellationToken cancellationToken)
     {
-        RegisterMerge merge = new(engine, placement, request);
+        DriveGroups groups = partition is null || placement.Groups.Count == 1 ? placement.Groups : new(placement.Layout, partition);
+        RegisterMerge merge = new(engine, placement, groups, request);
         RegisterReader rows = reader.For(request);
         RegisterPageBuilder page = new(rows, Math.Clamp(request.Limit, 1, ListLimits.MostEntries));
         VersionResolver? versions = request.AllVersions ? new VersionResolver(rows, merge) : null;

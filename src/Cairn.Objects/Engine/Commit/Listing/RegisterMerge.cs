@@ -16,11 +16,10 @@ namespace Cairn.Objects.Engine.Commit.Listing;
 /// register, because it may have lost only a range of keys.
 /// Concurrency: one listing.
 /// </remarks>
-internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement, ListRequest request)
+internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement, DriveGroups groups, ListRequest request)
 {
-    private readonly DriveGroups _groups = placement.Groups;
     private readonly DriveHandle[] _preferred = DrivePreference.Order(placement.Drives, request);
-    private readonly DriveCoverage _coverage = new(placement.Groups);
+    private readonly DriveCoverage _coverage = new(groups);
     private readonly List<DriveStream> _streams = [];
     private readonly DriveStream?[] _streamsByDrive = new DriveStream?[placement.Drives.Count];
     private readonly StreamOrder _order = new();
@@ -252,7 +251,7 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
         _partition = null;
         foreach (DriveStream stream in _order.Front)
         {
-            if (_groups.Count == 1 || Partition.PositionOf(stream.Drive) >= 0)
+            if (groups.Count == 1 || Partition.PositionOf(stream.Drive) >= 0)
             {
                 _at.Add(stream);
             }
@@ -383,7 +382,7 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
     private int ShareOf(int wanted)
     {
         int width = placement.Layout.Width;
-        int count = _groups.Drives;
+        int count = groups.Drives;
         return count == width ? wanted : Math.Min(wanted, (int)((long)wanted * width * 9 / (count * 8)) + 16);
     }
 }
