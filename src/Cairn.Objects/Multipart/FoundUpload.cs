@@ -1,4 +1,3 @@
-using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 
@@ -23,9 +22,3 @@ public sealed class FoundUpload
     /// <summary>Returns false if the request names another upload, for example because its bucket was created anew.</summary>
     internal bool Is(BucketId bucket, string key, string uploadId) => (Held.Bucket, Held.Key, Held.UploadId) == (bucket, key, uploadId);
 }
-
-/// <summary>The registers from which a completion plans its version. They are read at the same time.</summary>
-/// <param name="Upload">The upload.</param>
-/// <param name="Parts">All of its parts.</param>
-/// <param name="Object">The register of the object that the upload is to become.</param>
-internal sealed record CompletionInputs(HeldUpload Upload, ObjectResult<List<HeldPart>> Parts, ObjectResult<ResolvedRegister> Object);

@@ -74,8 +74,7 @@ public sealed class ObjectStore : IAsyncDisposable
     private ObjectStore(StoreEngine engine, ObjectStoreParts parts)
     {
         _engine = engine;
-        RegisterQuorum registers = engine.Quorum;
-        DataStore data = engine.Data;
+        (RegisterQuorum registers, DataStore data) = (engine.Quorum, engine.Data);
         UploadRemover uploadRemover = new(engine);
         _catalog = new BucketCatalog(registers, engine.Environment, parts.Peers) { Losses = engine.Losses };
         _requirement = new VersionRequirement(engine, parts.Register);
@@ -104,14 +103,9 @@ public sealed class ObjectStore : IAsyncDisposable
         ObjectWrites writes = Replicas.ClientWrites;
 
         _reader = new VersionReader(registers, data, _catalog, _keys);
-        KeyVersions versions = new(registers);
-        _origins = new OriginWriter(registers, writes, versions, _buckets, _requirement, engine.Clock, engine.Environment.Time);
+        _origins = new(registers, writes, new KeyVersions(registers), _buckets, _requirement, engine.Clock, engine.Environment.Time);
         ExtraParity parity = new(engine, _requirement);
-        _writer = new(writes, data, _buckets, _keys, _origins, _requirement, quotas, engine.Clock)
-        {
-            Parity = parity,
-            MaxUncheckedBytes = parts.Peers is null ? -1 : engine.Options.InlineShardLimit,
-        };
+        _writer = new(writes, data, _buckets, _keys, _origins, _requirement, quotas, engine.Clock) { Parity = parity };
         _remover = new VersionRemover(writes, _buckets, engine.Environment.Time);
         _copier = new VersionCopier(writes, _buckets, _reader, _writer, _keys, _requirement);
         _changer = new VersionChanger(writes, _buckets);

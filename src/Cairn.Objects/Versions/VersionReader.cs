@@ -43,7 +43,12 @@ internal sealed class VersionReader(RegisterQuorum registers, DataStore data, Bu
     /// <param name="known">The version as the same request has already found it, if it has.</param>
     /// <param name="cancellationToken">Leaves nothing open.</param>
     public async ValueTask<ObjectResult<ObjectReader>> OpenAsync(
-        BucketRef bucketRef, string key, VersionId? version, RangeSelector? select, ObjectReader? known, CancellationToken cancellationToken)
+        BucketRef bucketRef,
+        string key,
+        VersionId? version,
+        RangeSelector? select,
+        ObjectReader? known,
+        CancellationToken cancellationToken)
     {
         ObjectResult<BucketDescription> bucket = await buckets.FindAsync(bucketRef, cancellationToken);
         if (!bucket.IsOk)

@@ -34,9 +34,6 @@ internal sealed class VersionWriter(
 {
     public required ExtraParity Parity { get; init; }
 
-    /// <summary>A condition is not checked in advance for a body of up to this size, which costs less than that check.</summary>
-    public required long MaxUncheckedBytes { get; init; }
-
     public async ValueTask<ObjectResult<PutReceipt>> PutAsync(
         PutRequest request, IObjectBody body, CancellationToken cancellationToken)
     {
@@ -114,7 +111,7 @@ internal sealed class VersionWriter(
         BucketDescription bucket, RegisterKey register, PutRequest request, long? size, CancellationToken cancellationToken)
     {
         // A failed condition takes precedence over an exceeded quota.
-        bool isCheap = size <= MaxUncheckedBytes && !request.Quota.IsSet;
+        bool isCheap = request.Condition is not null && !request.Quota.IsSet && data.IsCheaperThanRead(register, size);
         ObjectError error = request.Origin is not null ? await origins.CheckPutAsync(bucket, request, cancellationToken)
             : request.Condition is null || isCheap ? ObjectError.None
             : (await writes.CheckAsync(bucket, request.Key, request.Condition, cancellationToken)).Error;

@@ -82,6 +82,12 @@ internal sealed class DataStore(StoreEngine engine)
         return present == code ? staged : staged.Value with { HasExtraParity = true };
     }
 
+    /// <summary>Returns whether staging a body in vain would cost less than a round trip to the key's drives.</summary>
+    public bool IsCheaperThanRead(RegisterKey key, long? sizeBytes) =>
+        sizeBytes <= _engine.Options.InlineShardLimit
+        && _engine.PartitionOf(key) is var partition
+        && partition.HasRemoteDrive(partition.Width);
+
     /// <summary>
     /// Removes staged data that will not be committed. It never throws: a later sweep removes whatever cannot be
     /// removed now.

@@ -197,7 +197,8 @@ internal sealed class ShardSetWriter(
     private async ValueTask<DriveFault> WriteAsync(int position, StripeBatch batch)
     {
         using IDisposable loan = batch.Lend();
-        return await ExplainAsync(position, await partition.Drives[position].WriteShardAsync(_writers[position]!, batch.ChunksOf(position)));
+        DriveFault fault = await partition.Drives[position].WriteShardAsync(_writers[position]!, batch.ChunksOf(position));
+        return await ExplainAsync(position, fault);
     }
 
     private async Task<DriveFault> SealAsync(int position, ShardChecksum checksum)

@@ -42,6 +42,9 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
 
     public DriveTiming Timing => timing;
 
+    /// <summary>The time that an empty call takes. It is zero for a drive of this node.</summary>
+    public TimeSpan RoundTrip => (_drive as ILinkedDrive)?.RoundTrip ?? TimeSpan.Zero;
+
     public DriveState State => _drive?.State ?? DriveState.Offline;
 
     /// <summary>

@@ -10,7 +10,7 @@ namespace Cairn.Objects.Engine.Quorum;
 /// (2) If the queue stands still, the substitute must be expected to take less time than the call has waited. The hedge
 /// is charged only if the late call succeeds after all, so a drive that hangs never exhausts its budget. Without
 /// budget, the call must have waited longer than any recent one.
-/// (3) If the queue stands still after the longest hedge delay, any substitute is asked.
+/// (3) If the queue stands still after the longest hedge delay, any substitute is asked, unless only the link is full.
 /// (4) A drive that seeks is not late before it can have read ahead, because a hedge would repeat all of that.
 /// See: Dean and Barroso, "The Tail at Scale", 2013.
 /// </remarks>
@@ -141,7 +141,7 @@ internal abstract class HedgedRound<TReply>(Partition partition, StoreEngine eng
 
         bool isQuicker = other is null || balance.GetWait(other.Value) < age;
         bool isAffordable = isSlow || queue.HasHedgeBudget || !queue.IsUsual(age);
-        if ((isQuicker && isAffordable) || age >= DriveTiming.MaxHedgeDelay) // (2), (3)
+        if ((isQuicker && isAffordable) || (age >= DriveTiming.MaxHedgeDelay && !Partition.Drives[position].IsKeepingUp())) // (2), (3)
         {
             Late = Late.With(position);
             _stalled = _stalled.With(position);

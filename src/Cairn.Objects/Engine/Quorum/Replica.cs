@@ -44,8 +44,8 @@ internal abstract class Replica
     /// </summary>
     public bool IsJoint => Members.Count > 1;
 
-    /// <summary>The time that an empty call takes. It is zero for a drive of this node.</summary>
-    public TimeSpan RoundTrip => (Members[0].Drive.Drive as ILinkedDrive)?.RoundTrip ?? TimeSpan.Zero;
+    /// <inheritdoc cref="DriveHandle.RoundTrip"/>
+    public TimeSpan RoundTrip => Members[0].Drive.RoundTrip;
 
     /// <summary>Whether other nodes report that the position's drives keep up, so that a late call waits only for a link.</summary>
     public bool IsKeepingUp() => Members.All(static member => member.Drive.Drive is ILinkedDrive drive && drive.IsKeepingUp());

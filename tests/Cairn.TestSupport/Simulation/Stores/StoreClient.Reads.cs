@@ -131,8 +131,9 @@ internal sealed partial class StoreClient
     private async Task<(ObjectError Error, ObjectDescription? Seen)> ReadAsync(
         ObjectStore store, string key, VersionId? version)
     {
+        ReadRange range = default;
         ObjectResult<ObjectReader> opened = await store.OpenAsync(
-            StoreWorkload.Bucket, key, version, CancellationToken.None);
+            StoreWorkload.Bucket, key, version, found => new(range = DrawRange((int)found.Description.Size)), CancellationToken.None);
         if (!opened.IsOk)
         {
             return (opened.Error, null);
@@ -147,18 +148,23 @@ internal sealed partial class StoreClient
         int content = workload.ContentOf(reader.Description);
         if (content != 0)
         {
-            await CompareAsync(key, reader, workload.Contents[content]);
+            await CompareAsync(key, reader, workload.Contents[content], (int)range.Offset, (int)range.Length);
         }
 
         return (ObjectError.None, reader.Description);
     }
 
-    private async Task CompareAsync(string key, ObjectReader reader, Content content)
+    private ReadRange DrawRange(int size)
     {
-        int offset = _random.Chance(0.3) ? _random.Next(content.Bytes.Length + 1) : 0;
-        int length = _random.Chance(0.3)
-            ? _random.Next(content.Bytes.Length - offset + 1)
-            : content.Bytes.Length - offset;
+        int offset = _random.Chance(0.3) ? _random.Next(size + 1) : 0;
+        int length = _random.Chance(0.3) ? _random.Next(size - offset + 1) : size - offset;
+
+        // A short range is otherwise read at once, so that no hold would be tested.
+        return new ReadRange(offset, length) { IsScattered = _random.Chance(0.5) };
+    }
+
+    private async Task CompareAsync(string key, ObjectReader reader, Content content, int offset, int length)
+    {
         // A read that its client has given up may end when the faults that it met are over.
         bool isLossExcused = workload.IsLossExcused();
         await workload.StallAsync();

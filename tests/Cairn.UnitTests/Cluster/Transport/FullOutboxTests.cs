@@ -51,10 +51,36 @@ public sealed class FullOutboxTests : IDisposable
         Assert.False(await last);
     }
 
-    private async Task<bool> SendAsync(byte number, CancellationToken cancellationToken)
+    [Fact]
+    public async Task Frames_of_flows_take_turns_behind_the_others_and_can_be_canceled()
     {
-        Frame frame = Frame.Rent(FrameKind.Message, Size);
-        frame.Write<byte>([.. Enumerable.Repeat(number, Size)]);
+        using CancellationTokenSource cancellation = new();
+        FrameFlow first = new(), second = new();
+        Assert.True(await SendAsync(0, Token, first));
+        await _stream.WaitForWriteAsync(Token);
+        Task<bool> canceled = SendAsync(9, cancellation.Token, new FrameFlow());
+        Task<bool>[] sent = [SendAsync(2, Token, first), SendAsync(4, Token, first), SendAsync(3, Token, second), SendAsync(1, Token)];
+        Task<bool> last = SendAsync(5, Token, first);
+        await cancellation.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => canceled);
+        foreach (Task<bool> _ in sent)
+        {
+            _stream.Release();
+            await _stream.WaitForWriteAsync(Token);
+        }
+
+        _outbox.End();
+        Assert.All(await Task.WhenAll(sent), Assert.True);
+        Assert.Equal([0, 1, 2, 3, 4], _stream.Writes.Select(write => write[^1]));
+        Assert.False(await last);
+    }
+
+    private async Task<bool> SendAsync(byte number, CancellationToken cancellationToken, FrameFlow? flow = null)
+    {
+        int size = flow is null ? Size : FrameInbox.MaxBundle;
+        Frame frame = Frame.Rent(FrameKind.Message, size);
+        frame.Flow = flow;
+        frame.Write<byte>([.. Enumerable.Repeat(number, size)]);
         return await _outbox.SendAsync(frame, cancellationToken);
     }
 }

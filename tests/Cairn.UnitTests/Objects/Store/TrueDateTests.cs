@@ -38,7 +38,8 @@ public sealed class TrueDateTests
         AssertIsNow(store, (await store.PutAsync("key", "conditional", unchanged)).LastModified);
 
         string upload = await store.CreateUploadAsync("parts");
-        AssertIsNow(store, (await store.Store.GetUploadAsync(StoreFixture.Bucket, "parts", upload, default)).Demand().Description.Initiated);
+        AssertIsNow(
+            store, (await store.Store.GetUploadAsync(StoreFixture.Bucket, "parts", upload, default)).Demand().Description.Initiated);
         CompletedPart part = await store.PutPartAsync("parts", upload, 1, StoreFixture.Bytes(200));
         store.SkipTime(TimeSpan.FromHours(1));
         AssertIsNow(store, (await store.CompleteAsync("parts", upload, part)).Demand().LastModified);

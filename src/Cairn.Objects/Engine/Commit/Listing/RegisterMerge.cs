@@ -322,14 +322,16 @@ internal sealed class RegisterMerge(StoreEngine engine, StorePlacement placement
         }
     }
 
-    // A busy drive is not replaced, because reading the page a second time would add to the load.
+    // A busy or distant drive is not replaced, because reading the page a second time would add to the load.
     private bool TryMarkLate(TimeSpan age)
     {
         DriveCall call = DriveCall.List.InScope();
         bool isAnyLate = false;
         foreach (DriveStream stream in _streams)
         {
-            if (stream is { Call.IsCompleted: false, IsLate: false } && !stream.Drive.Timing.IsBusy(call, age))
+            if (stream is { Call.IsCompleted: false, IsLate: false }
+                && age > 1.5 * stream.Drive.RoundTrip
+                && !stream.Drive.Timing.IsBusy(call, age))
             {
                 isAnyLate = true;
                 stream.IsLate = true;
