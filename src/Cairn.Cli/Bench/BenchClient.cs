@@ -35,6 +35,19 @@ internal sealed class BenchClient(BenchPlan plan, BenchPayload payload) : IDispo
     /// <summary>Keys and folders of the last listing page.</summary>
     public long Listed { get; private set; }
 
+    /// <summary>Opens the connection ahead of the first operation, unless it is open already.</summary>
+    public void Connect()
+    {
+        try
+        {
+            EnsureConnection();
+        }
+        catch (Exception failure) when (IsConnectionFailure(failure))
+        {
+            // The first operation tries again, and reports the failure.
+        }
+    }
+
     public bool Put(long number)
     {
         int size = plan.Sizes.SizeOf(number);
@@ -86,6 +99,19 @@ internal sealed class BenchClient(BenchPlan plan, BenchPayload payload) : IDispo
     }
 
     public void Dispose() => _connection?.Dispose();
+
+    private static bool IsConnectionFailure(Exception failure) => failure is IOException or SocketException or InvalidDataException;
+
+    private WireConnection EnsureConnection()
+    {
+        if (_connection is null)
+        {
+            _connection = WireConnection.Open(plan.Target, plan.Bucket, BenchLimits.ResponseTimeout);
+            _reader.Attach(_connection);
+        }
+
+        return _connection;
+    }
 
     private bool PutInParts(long number, int size, int partSize)
     {
@@ -149,22 +175,16 @@ internal sealed class BenchClient(BenchPlan plan, BenchPayload payload) : IDispo
     {
         try
         {
-            if (_connection is null)
-            {
-                _connection = WireConnection.Open(plan.Target, plan.Bucket, BenchLimits.ResponseTimeout);
-                _reader.Attach(_connection);
-            }
-
-            Send(_connection, _writer.Write(method, path, query, bodyHash, body.Length), body);
+            Send(EnsureConnection(), _writer.Write(method, path, query, bodyHash, body.Length), body);
             _reader.Read(isHead: method[0] == (byte)'H', expectation);
-            if (_reader.IsClosing)
+            if (_reader.IsClosing || plan.IsReconnecting)
             {
                 Disconnect();
             }
 
             return _reader.Status is >= 200 and < 300 || Fail(Describe());
         }
-        catch (Exception failure) when (failure is IOException or SocketException or InvalidDataException)
+        catch (Exception failure) when (IsConnectionFailure(failure))
         {
             Disconnect();
             return Fail(failure.Message);

@@ -70,6 +70,11 @@ internal sealed class BenchPlanReader
         Description = "Do not include the request body in the signature.",
     };
 
+    private readonly Option<bool> _reconnect = new("--reconnect")
+    {
+        Description = "Open a new connection for every request. By default, clients connect before measuring starts.",
+    };
+
     private readonly Option<bool> _encrypt = new("--encrypt")
     {
         Description = "Create the bucket with default encryption. The bucket must not exist yet.",
@@ -89,7 +94,7 @@ internal sealed class BenchPlanReader
     public IEnumerable<Option> Options =>
     [
         .. _endpoint.Options, _bucket, _prefix, _op, _size, _clients, _duration, _warmUp, _objects, _operations,
-        _folders, _partSize, _byFolder, _pathStyle, _unsignedPayload, _encrypt, _verify, _keep, _reuse,
+        _folders, _partSize, _byFolder, _pathStyle, _unsignedPayload, _reconnect, _encrypt, _verify, _keep, _reuse,
     ];
 
     /// <summary>Reads a plan.</summary>
@@ -123,6 +128,7 @@ internal sealed class BenchPlanReader
             PartSize = ReadPartSize(parsed.GetValue(_partSize)!),
             IsListingByFolder = parsed.GetValue(_byFolder),
             IsPayloadSigned = !parsed.GetValue(_unsignedPayload),
+            IsReconnecting = parsed.GetValue(_reconnect),
             IsEncrypted = parsed.GetValue(_encrypt),
             IsContentVerified = parsed.GetValue(_verify),
             IsReusing = parsed.GetValue(_reuse),

@@ -5,7 +5,7 @@ namespace Cairn.Cli.Bench;
 
 /// <summary>A benchmark from an empty bucket to a report.</summary>
 /// <remarks>
-/// Steps: (1) the bucket, (2) the objects that are read, (3) warm-up, (4) measurement, sampled every second,
+/// Steps: (1) the bucket, (2) the objects that are read, (3) connections and warm-up, (4) measurement, sampled every second,
 /// (5) clean-up of exactly what the run made.
 /// </remarks>
 internal sealed class BenchRun(BenchPlan plan, BenchProgress progress)
@@ -15,6 +15,9 @@ internal sealed class BenchRun(BenchPlan plan, BenchProgress progress)
 
     // How late a cancellation may be noticed.
     private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(100);
+
+    // A server finishes its side of a TLS handshake later than the client does.
+    private static readonly TimeSpan HandshakeRest = TimeSpan.FromMilliseconds(100);
 
     private volatile BenchPhase _phase = BenchPhase.WarmingUp;
     private long _begun;
@@ -41,6 +44,7 @@ internal sealed class BenchRun(BenchPlan plan, BenchProgress progress)
                 payload.PrepareHashes(count, plan.Sizes.Largest, plan.PartSize ?? plan.Sizes.Largest);
             }
 
+            Connect(workers, cancellationToken);
             return Measure(workers, cancellationToken); // (3), (4)
         }
         finally
@@ -92,6 +96,16 @@ internal sealed class BenchRun(BenchPlan plan, BenchProgress progress)
         if (workers.Select(worker => worker.FirstFailure).FirstOrDefault(f => f is not null) is { } failure)
         {
             throw new IOException($"Preparing the objects failed: {failure.Reason}");
+        }
+    }
+
+    private void Connect(BenchWorker[] workers, CancellationToken cancellationToken)
+    {
+        if (!plan.IsReconnecting)
+        {
+            Join(Start(workers, worker => worker.Connect()));
+            progress.Tell($"connected {workers.Length} clients");
+            cancellationToken.WaitHandle.WaitOne(HandshakeRest);
         }
     }
 

@@ -49,6 +49,8 @@ internal sealed class BenchWorker(BenchPlan plan, BenchPayload payload, int inde
         }
     }
 
+    public void Connect() => _client.Connect();
+
     /// <summary>Sends operations until the run ends or there is nothing left to do.</summary>
     public void Run(BenchRun run)
     {

@@ -68,12 +68,13 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
         await RunAsync(row, $"--duration {(kind == StoreKind.Cairn ? seconds : ShortWarmUpSeconds)}s --warmup 0s --verify");
     }
 
-    /// <summary>Returns the rate, and the CPU time of all nodes for each operation.</summary>
+    /// <summary>Returns the rate, and the CPU time of all nodes for each operation. Both exclude the initial handshakes.</summary>
     public async Task<Rate> MeasureAsync(Workload row)
     {
         await WaitUntilHealthyAsync();
         double before = ReadCpuMicroseconds();
-        LoadReport report = await RunAsync(row, $"--operations {row.Operations} --duration 60m --reuse");
+        LoadReport report = await RunAsync(
+            row, $"--operations {row.Operations} --duration 60m --reuse", onConnected: () => before = ReadCpuMicroseconds());
         if (report.Operations != row.Operations)
         {
             throw new InvalidOperationException($"{program} completed {report.Operations} of {row.Operations} operations of {row.Name}.");
@@ -92,7 +93,7 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
 
     private double ReadCpuMicroseconds() => _nodes.Sum(node => node.ReadProcessorTime().TotalMicroseconds);
 
-    private Task<LoadReport> RunAsync(Workload row, string length)
+    private Task<LoadReport> RunAsync(Workload row, string length, Action? onConnected = null)
     {
         string operation = row.IsPut
             ? $"put --prefix run{_runs++}/ --part-size {row.PartBytes ?? 0}"
@@ -100,7 +101,9 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
 
         // Like the AWS CLI, the client signs payloads only where TLS does not protect them.
         string signing = HasTls ? " --unsigned-payload" : "";
-        return LoadGenerator.RunAsync(_nodes[0], $"--op {operation} --size {row.SizeBytes} -c {row.Clients} --keep {length}{signing}");
+        string connections = row.IsReconnecting ? " --reconnect" : "";
+        string arguments = $"--op {operation} --size {row.SizeBytes} -c {row.Clients} --keep {length}{signing}{connections}";
+        return LoadGenerator.RunAsync(_nodes[0], arguments, onConnected: onConnected);
     }
 
     private ProcessStartInfo CreatePrototypeCommand(Uri own, Uri[] all) =>

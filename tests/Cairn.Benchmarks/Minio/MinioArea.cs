@@ -42,6 +42,7 @@ internal sealed class MinioArea(MinioOptions options)
             from nodes in options.Nodes
             from pair in options.Pairs
             where nodes > 1 || pair != Protection.Private
+            where options.Rows.Any(row => row.AppliesTo(pair))
             select (nodes, pair);
         foreach ((int nodes, Protection pair) in setups)
         {
@@ -71,7 +72,7 @@ internal sealed class MinioArea(MinioOptions options)
         try
         {
             await Task.WhenAll(stores.Select(store => store.StartAsync(options.Host, nodes)));
-            foreach (Workload row in options.Rows)
+            foreach (Workload row in options.Rows.Where(row => row.AppliesTo(pair)))
             {
                 List<Rate>[] columns = await MeasureAsync(row.Scale(options.Percent), [.. stores.Where(store => store.CanRun(row))]);
                 IEnumerable<string> cells = columns.Skip(1)

@@ -16,6 +16,9 @@ internal sealed record Workload(string Name, int SizeBytes, int Clients, int Ope
 
         // The AWS CLI has ten parts of 8 MiB in flight.
         new("multipart", 32 << 20, Clients: 10, Operations: 20) { PartBytes = 8 << 20 },
+
+        // This is get-4k with a new TLS connection for every request.
+        new("handshake", 4 << 10, Clients: 8, Operations: 1_000) { ObjectsToRead = 512, IsReconnecting = true },
     ];
 
     /// <summary>Zero for a workload that writes.</summary>
@@ -23,10 +26,14 @@ internal sealed record Workload(string Name, int SizeBytes, int Clients, int Ope
 
     public int? PartBytes { get; private init; }
 
+    public bool IsReconnecting { get; private init; }
+
     public bool IsPut => ObjectsToRead == 0;
 
     /// <summary>Small objects share files and syncs, so the prototype is no floor for them.</summary>
     public bool HasFloor => SizeBytes > 128 << 10;
+
+    public bool AppliesTo(Protection pair) => !IsReconnecting || pair == Protection.Tls;
 
     public Workload Scale(int percent) => this with { Operations = Math.Max(Clients, (int)((long)Operations * percent / 100)) };
 }
