@@ -45,7 +45,7 @@ internal sealed class DiskStore(string program, StoreKind kind, HardDiskOptions 
         {
             Launcher = [.. _memory?.Launcher ?? [], .. sync],
         };
-        return _server.StartAsync(IPAddress.Loopback, nodes: 1);
+        return _server.StartAsync(IPAddress.Loopback, StoreShape.OneNode);
     }
 
     /// <summary>Writes the objects that the arguments describe, and stops the server.</summary>

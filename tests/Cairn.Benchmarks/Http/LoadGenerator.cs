@@ -7,6 +7,9 @@ namespace Cairn.Benchmarks.Http;
 /// <summary>Runs <c>cairn bench</c>, the load generator users have, as a process.</summary>
 internal static class LoadGenerator
 {
+    /// <summary>The generator's default bucket.</summary>
+    public const string Bucket = "cairn-bench";
+
     /// <summary>Runs it against a server and reads its report.</summary>
     /// <param name="server">What to load.</param>
     /// <param name="arguments">Besides endpoint and credentials, separated by spaces.</param>

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using Cairn.Client.S3;
 using Cairn.SystemTests.Harness;
 
 namespace Cairn.Benchmarks.Http;
@@ -124,6 +125,16 @@ internal sealed class ServerProcess : IAsyncDisposable
 
     public static string PickFolder(string parent) => Path.Combine(
         parent, $"cairn-bench-{Text(Environment.ProcessId)}-{Path.GetRandomFileName()}");
+
+    /// <summary>Creates a client with its own connections, which accepts the server's self-signed certificate.</summary>
+    public S3Client CreateClient() => new(new S3ClientOptions
+    {
+        Endpoint = new Uri(Endpoint),
+        AccessKey = AccessKey,
+        SecretKey = SecretKey,
+        BypassesProxy = true,
+        AcceptsAnyCertificate = CertificatePath is not null,
+    });
 
     /// <summary>Resident memory in MiB: of the process, without the page cache.</summary>
     public double ReadResidentMiB() => ReadStatusMiB("VmRSS:");

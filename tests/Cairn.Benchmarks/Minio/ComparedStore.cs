@@ -3,11 +3,12 @@ using System.Diagnostics;
 using System.Net;
 using Cairn.Benchmarks.Drives;
 using Cairn.Benchmarks.Http;
+using Cairn.Client.S3;
 using Cairn.SystemTests.Harness;
 
 namespace Cairn.Benchmarks.Minio;
 
-/// <summary>One node with four drives, or a cluster with one drive per node. Requests go to the first node.</summary>
+/// <summary>The nodes of one store in a comparison. Its workloads go to the first node.</summary>
 /// <remarks>Ownership: disposing ends the processes. The caller removes the folder.</remarks>
 internal sealed class ComparedStore(string program, StoreKind kind, Protection protection, string folder)
     : IAsyncDisposable
@@ -23,11 +24,15 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
 
     private readonly List<ServerProcess> _nodes = [];
     private readonly ConcurrentQueue<string?> _log = new();
+    private (Uri Endpoint, ProcessStartInfo Command)[] _commands = [];
+    private string[] _drives = [];
     private TestCertificate? _certificate;
     private int _runs;
 
     /// <summary>A command that runs each node, such as one that limits its memory.</summary>
     public string[] Launcher { get; init; } = [];
+
+    public StoreKind Kind => kind;
 
     public ServerProcess FirstNode => _nodes[0];
 
@@ -35,28 +40,40 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
 
     private bool HasTls => protection == Protection.Tls;
 
-    public async Task StartAsync(IPAddress host, int nodes)
+    public async Task StartAsync(IPAddress host, StoreShape shape)
     {
         string certificates = Path.Combine(folder, "certs");
         Directory.CreateDirectory(certificates);
         _certificate = HasTls ? new TestCertificate(certificates, host) : null;
         string scheme = HasTls ? "https" : "http";
-        Uri[] endpoints = [.. Enumerable.Range(0, nodes).Select(_ => new Uri($"{scheme}://{host}:{ServerProcess.FindPort()}"))];
-        string[] drives = nodes == 1
+        Uri[] endpoints = [.. Enumerable.Range(0, shape.Nodes).Select(_ => new Uri($"{scheme}://{host}:{ServerProcess.FindPort()}"))];
+        _drives = [.. Enumerable.Range(0, shape.Nodes).SelectMany(node => shape.ListDrives(folder, node))];
+        string[] drives = shape.Nodes == 1
             ? [Path.Combine(folder, "drive{1...4}")]
-            : [.. endpoints.Select((endpoint, node) => $"{scheme}://{endpoint.Authority}{folder}/drive{node + 1}")];
-        foreach (Uri endpoint in endpoints)
-        {
-            ProcessStartInfo command = kind == StoreKind.Prototype
-                ? CreatePrototypeCommand(endpoint, endpoints)
-                : CreateCommand([.. ListOptions(endpoint, nodes, certificates), .. drives]);
-            _nodes.Add(ServerProcess.Launch(command, endpoint, _certificate?.CertificatePath, _log.Enqueue));
-        }
+            : [.. _drives.Select((path, drive) => $"{scheme}://{endpoints[drive / shape.DrivesPerNode].Authority}{path}")];
+        IEnumerable<ProcessStartInfo> commands = endpoints.Select(endpoint => kind == StoreKind.Prototype
+            ? CreatePrototypeCommand(endpoint, endpoints)
+            : CreateCommand([.. ListOptions(endpoint, shape.Nodes, certificates), .. drives]));
+        _commands = [.. endpoints.Zip(commands)];
+        await LaunchAsync();
+    }
 
-        foreach (ServerProcess node in kind == StoreKind.Prototype ? _nodes[..1] : _nodes)
-        {
-            await WaitUntilWritableAsync(node);
-        }
+    /// <summary>Stops the nodes, changes all drives concurrently, and starts the nodes again.</summary>
+    public async Task ChangeDrivesAsync(Func<string, Task> change)
+    {
+        await WaitUntilHealthyAsync();
+        await Task.WhenAll(_nodes.Select(node => node.StopAsync()));
+        await DisposeAsync();
+        _nodes.Clear();
+        await Task.WhenAll(_drives.Select(drive => Task.Run(() => change(drive))));
+        SystemCommand.Run("sync", "--file-system", folder);
+        await LaunchAsync();
+    }
+
+    public async Task<Redundancy> ReadRedundancyAsync()
+    {
+        using S3Client client = FirstNode.CreateClient();
+        return await Redundancy.ReadCodeAsync(client);
     }
 
     public bool CanRun(Workload row) => kind != StoreKind.Prototype || row.HasFloor;
@@ -72,12 +89,19 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
     public async Task<Rate> MeasureAsync(Workload row)
     {
         await WaitUntilHealthyAsync();
+        string reuse = row.IsListing ? "" : " --reuse";
         double before = ReadCpuMicroseconds();
         LoadReport report = await RunAsync(
-            row, $"--operations {row.Operations} --duration 60m --reuse", onConnected: () => before = ReadCpuMicroseconds());
+            row, $"--operations {row.Operations} --duration 60m{reuse}", onConnected: () => before = ReadCpuMicroseconds());
         if (report.Operations != row.Operations)
         {
             throw new InvalidOperationException($"{program} completed {report.Operations} of {row.Operations} operations of {row.Name}.");
+        }
+
+        double listed = report.ListedPerSecond / report.OperationsPerSecond * report.Operations;
+        if (row.IsListing && Math.Abs(listed - (row.Operations * Workload.KeysPerPage)) > Workload.KeysPerPage / 2)
+        {
+            throw new InvalidOperationException($"{program} listed {listed:N0} keys in {row.Operations} pages.");
         }
 
         return new Rate(report.OperationsPerSecond, (ReadCpuMicroseconds() - before) / row.Operations);
@@ -91,13 +115,29 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
         }
     }
 
+    private async Task LaunchAsync()
+    {
+        foreach ((Uri endpoint, ProcessStartInfo command) in _commands)
+        {
+            _nodes.Add(ServerProcess.Launch(command, endpoint, _certificate?.CertificatePath, _log.Enqueue));
+        }
+
+        foreach (ServerProcess node in kind == StoreKind.Prototype ? _nodes[..1] : _nodes)
+        {
+            await WaitUntilWritableAsync(node);
+        }
+    }
+
     private double ReadCpuMicroseconds() => _nodes.Sum(node => node.ReadProcessorTime().TotalMicroseconds);
 
     private Task<LoadReport> RunAsync(Workload row, string length, Action? onConnected = null)
     {
-        string operation = row.IsPut
-            ? $"put --prefix run{_runs++}/ --part-size {row.PartBytes ?? 0}"
-            : $"get --prefix {row.Name}/ --objects {row.ObjectsToRead}";
+        string operation = row switch
+        {
+            { IsListing: true } => $"list --prefix {ObjectClones.Prefix} --reuse",
+            { IsPut: true } => $"put --prefix run{_runs++}/ --part-size {row.PartBytes ?? 0}",
+            _ => $"get --prefix {row.Name}/ --objects {row.ObjectsToRead}",
+        };
 
         // Like the AWS CLI, the client signs payloads only where TLS does not protect them.
         string signing = HasTls ? " --unsigned-payload" : "";

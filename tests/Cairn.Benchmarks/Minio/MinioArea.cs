@@ -13,6 +13,9 @@ namespace Cairn.Benchmarks.Minio;
 /// </remarks>
 internal sealed class MinioArea(MinioOptions options)
 {
+    // These lines follow the table.
+    private readonly List<string> _notes = [];
+
     public static int Run(string[] arguments) =>
         AreaCommand.Run(arguments, MinioOptions.Usage, () => new MinioArea(MinioOptions.Parse(arguments)).RunAsync());
 
@@ -20,7 +23,12 @@ internal sealed class MinioArea(MinioOptions options)
     {
         double rate = Spread.Of(rounds.Select(round => round.PerSecond)).Median;
         double cpuMs = Spread.Of(rounds.Select(round => round.CpuMicroseconds / 1000)).Median;
-        string speed = row.SizeBytes < 1 << 20 ? $"{rate:N0} op/s" : $"{rate * (row.SizeBytes >> 20):N0} MiB/s";
+        string speed = row switch
+        {
+            { IsListing: true } => $"{rate * Workload.KeysPerPage:N0} keys/s",
+            { SizeBytes: < 1 << 20 } => $"{rate:N0} op/s",
+            _ => $"{rate * (row.SizeBytes >> 20):N0} MiB/s",
+        };
         return cpuMs < 100 ? $"{speed}; {cpuMs:G3} ms" : $"{speed}; {cpuMs:N0} ms";
     }
 
@@ -38,19 +46,21 @@ internal sealed class MinioArea(MinioOptions options)
         Console.WriteLine($"|---|---|---|---|---|---|{(options.Against is null ? "" : "---|")}");
 
         // A single node sends no shards, so its private pair would repeat the default one.
-        IEnumerable<(int, Protection)> setups =
-            from nodes in options.Nodes
+        IEnumerable<(StoreShape, Protection)> setups =
+            from shape in options.Shapes
             from pair in options.Pairs
-            where nodes > 1 || pair != Protection.Private
+            where shape.Nodes > 1 || pair != Protection.Private
             where options.Rows.Any(row => row.AppliesTo(pair))
-            select (nodes, pair);
-        foreach ((int nodes, Protection pair) in setups)
+            select (shape, pair);
+        foreach ((StoreShape shape, Protection pair) in setups)
         {
-            await CompareAsync(nodes, pair);
+            await CompareAsync(shape, pair);
         }
+
+        Console.WriteLine($"\n{string.Join('\n', _notes.Distinct())}");
     }
 
-    private async Task CompareAsync(int nodes, Protection pair)
+    private async Task CompareAsync(StoreShape shape, Protection pair)
     {
         string folder = Directory.CreateDirectory(ServerProcess.PickFolder(options.Drives)).FullName;
         List<ComparedStore> stores =
@@ -64,21 +74,27 @@ internal sealed class MinioArea(MinioOptions options)
         }
 
         // The prototype writes 2+2 shards, which larger clusters do not use.
-        if (nodes <= 4)
+        if (shape.Drives == 4)
         {
             stores.Add(new ComparedStore(Environment.ProcessPath!, StoreKind.Prototype, pair, $"{folder}/prototype"));
         }
 
         try
         {
-            await Task.WhenAll(stores.Select(store => store.StartAsync(options.Host, nodes)));
+            await Task.WhenAll(stores.Select(store => store.StartAsync(options.Host, shape)));
+            foreach (ComparedStore store in stores.Where(store => store.Kind != StoreKind.Prototype))
+            {
+                _notes.Add($"- Nodes {shape.Name}: {store.Kind} has {await store.ReadRedundancyAsync()}.");
+            }
+
             foreach (Workload row in options.Rows.Where(row => row.AppliesTo(pair)))
             {
-                List<Rate>[] columns = await MeasureAsync(row.Scale(options.Percent), [.. stores.Where(store => store.CanRun(row))]);
+                ComparedStore[] running = [.. stores.Where(store => store.CanRun(row))];
+                List<Rate>[] columns = await MeasureAsync(await PrepareAsync(row, shape, running), running);
                 IEnumerable<string> cells = columns.Skip(1)
                     .Select(rounds => $"{Describe(row, rounds)}; {DescribeRatio(rounds, columns[0])}");
                 Console.WriteLine(
-                    $"| {row.Name} | {nodes} | {pair} | {Describe(row, columns[0])} | {string.Join(" | ", cells)} |");
+                    $"| {row.Name} | {shape.Name} | {pair} | {Describe(row, columns[0])} | {string.Join(" | ", cells)} |");
             }
         }
         finally
@@ -90,6 +106,24 @@ internal sealed class MinioArea(MinioOptions options)
 
             Directory.Delete(folder, recursive: true);
         }
+    }
+
+    /// <returns>The row with the number of operations that the options ask for.</returns>
+    private async Task<Workload> PrepareAsync(Workload row, StoreShape shape, ComparedStore[] stores)
+    {
+        if (!row.IsListing)
+        {
+            return row.Scale(options.Percent);
+        }
+
+        ListedKeys.CheckSpace(options.Drives, shape, options.Keys);
+        foreach (ComparedStore store in stores)
+        {
+            await ListedKeys.FillAsync(store, shape, options.Keys);
+        }
+
+        _notes.Add($"- A round of the row list reads {options.Keys:N0} keys. Its CPU time is for one page of {Workload.KeysPerPage:N0}.");
+        return row with { Operations = options.Keys / Workload.KeysPerPage };
     }
 
     /// <returns>The rounds of each store.</returns>

@@ -10,22 +10,28 @@ internal sealed record MinioOptions
 {
     public static string Usage => $"""
         Usage: ./bench.sh minio [OPTION VALUE]...
-          --rows LIST     some of {string.Join(',', Workload.All.Select(row => row.Name))} (default: all)
-          --nodes LIST    any of 1, 4 and 16 (default: 1,4)
+          --rows LIST     some of {string.Join(',', Workload.All.Select(row => row.Name))}
+                          (default: all but list); handshake runs only in the pair tls, and list only in the pair default
+          --nodes LIST    any of 1 (four drives), 4 and 16 (one drive each), and 4x4 (four nodes with four drives each)
+                          (default: 1,4)
+          --keys N        the keys of the row list, as a multiple of 1000 (default: 1000000); MinIO needs 8 KiB for each
+                          key on each drive
           --pairs LIST    some of private (HTTP, and shards are not encrypted between nodes), default (HTTP)
                           and tls (default: all)
           --rounds N      the number of measured rounds (default: 6)
           --warm-up N     the seconds of load before each row, for Cairn (default: 10)
-          --percent N     scales the number of operations in a round (default: 100)
+          --percent N     scales the number of operations in a round, except in the row list (default: 100)
           --drives PATH   the folder for the drives (default: artifacts/bench)
           --host ADDRESS  the IPv4 address on which the servers listen (default: 127.0.0.1)
           --minio PATH    the MinIO binary (default: the one that eng/programs.sh installs)
           --against PATH  another build of Cairn, as a further column
         """;
 
-    public IReadOnlyList<Workload> Rows { get; private init; } = Workload.All;
+    public IReadOnlyList<Workload> Rows { get; private init; } = [.. Workload.All.Where(row => !row.IsListing)];
 
-    public IReadOnlyList<int> Nodes { get; private init; } = [1, 4];
+    public IReadOnlyList<StoreShape> Shapes { get; private init; } = [StoreShape.OneNode, StoreShape.FourNodes];
+
+    public int Keys { get; private init; } = 1_000_000;
 
     public IReadOnlyList<Protection> Pairs { get; private init; } = Enum.GetValues<Protection>();
 
@@ -56,8 +62,9 @@ internal sealed record MinioOptions
             {
                 "--rows" when list.All(name => Workload.All.Any(row => row.Name == name)) =>
                     options with { Rows = [.. Workload.All.Where(row => list.Contains(row.Name))] },
-                "--nodes" when list.All(item => item is "1" or "4" or "16") =>
-                    options with { Nodes = [.. list.Select(item => int.Parse(item, CultureInfo.InvariantCulture))] },
+                "--nodes" when list.All(name => StoreShape.All.Any(shape => shape.Name == name)) =>
+                    options with { Shapes = [.. list.Select(name => StoreShape.All.First(shape => shape.Name == name))] },
+                "--keys" when number > 0 && number % Workload.KeysPerPage == 0 => options with { Keys = number },
                 "--pairs" when list.All(item => item is "private" or "default" or "tls") =>
                     options with { Pairs = [.. list.Select(item => Enum.Parse<Protection>(item, ignoreCase: true))] },
                 "--rounds" when number > 0 => options with { Rounds = number },
@@ -72,7 +79,7 @@ internal sealed record MinioOptions
             };
         }
 
-        if (options.Nodes.Any(count => count > 1) && IPAddress.IsLoopback(options.Host) && File.Exists("/.dockerenv"))
+        if (options.Shapes.Any(shape => shape.Nodes > 1) && IPAddress.IsLoopback(options.Host) && File.Exists("/.dockerenv"))
         {
             throw new FormatException(
                 "In a container, a MinIO cluster refuses loopback addresses. Pass another local address as --host, or use --nodes 1.");
