@@ -17,6 +17,9 @@ elif [ "${1:-}" = tpch ] || [ "${1:-}" = minio ]; then
   area=$1
   shift
   eng/programs.sh "$area" >&2
+  if [[ $* == *seaweedfs* ]]; then
+    eng/programs.sh seaweedfs >&2
+  fi
 elif [ "${1:-}" = hard-disks ]; then
   area=hard-disks
   shift

@@ -141,6 +141,9 @@ case ${1:-} in
   minio)
     ensure_peers
     ;;
+  seaweedfs)
+    ensure_environment seaweedfs seaweedfs=4.18
+    ;;
   analysts)
     ensure_analysts
     ;;
@@ -154,7 +157,7 @@ case ${1:-} in
     ensure_environment lint actionlint=1.7.12 ruff=0.16.9 shellcheck=0.11.0
     ;;
   *)
-    echo "Usage: eng/programs.sh system | interop | release | soak | tpch | minio | analysts | dbt | docker | lint" >&2
+    echo "Usage: eng/programs.sh system | interop | release | soak | tpch | minio | seaweedfs | analysts | dbt | docker | lint" >&2
     exit 2
     ;;
 esac

@@ -41,6 +41,9 @@ internal sealed record BenchPlan
     /// <summary>Whether the hash of each body is part of the signature.</summary>
     public required bool IsPayloadSigned { get; init; }
 
+    /// <summary>Objects differ in their content. Otherwise, they share a few variants, whose hashes are computed once.</summary>
+    public required bool IsUnique { get; init; }
+
     /// <summary>Every request opens a new connection, so its time includes the handshake.</summary>
     public required bool IsReconnecting { get; init; }
 

@@ -70,6 +70,11 @@ internal sealed class BenchPlanReader
         Description = "Do not include the request body in the signature.",
     };
 
+    private readonly Option<bool> _unique = new("--unique")
+    {
+        Description = "Give up to a million objects different content, for a store that deduplicates. By default, there are 16 variants.",
+    };
+
     private readonly Option<bool> _reconnect = new("--reconnect")
     {
         Description = "Open a new connection for every request. By default, clients connect before measuring starts.",
@@ -94,7 +99,7 @@ internal sealed class BenchPlanReader
     public IEnumerable<Option> Options =>
     [
         .. _endpoint.Options, _bucket, _prefix, _op, _size, _clients, _duration, _warmUp, _objects, _operations,
-        _folders, _partSize, _byFolder, _pathStyle, _unsignedPayload, _reconnect, _encrypt, _verify, _keep, _reuse,
+        _folders, _partSize, _byFolder, _pathStyle, _unsignedPayload, _unique, _reconnect, _encrypt, _verify, _keep, _reuse,
     ];
 
     /// <summary>Reads a plan.</summary>
@@ -128,6 +133,7 @@ internal sealed class BenchPlanReader
             PartSize = ReadPartSize(parsed.GetValue(_partSize)!),
             IsListingByFolder = parsed.GetValue(_byFolder),
             IsPayloadSigned = !parsed.GetValue(_unsignedPayload),
+            IsUnique = parsed.GetValue(_unique),
             IsReconnecting = parsed.GetValue(_reconnect),
             IsEncrypted = parsed.GetValue(_encrypt),
             IsContentVerified = parsed.GetValue(_verify),

@@ -34,14 +34,15 @@ internal sealed class BenchRun(BenchPlan plan, BenchProgress progress)
     {
         using var client = new S3Client(plan.Target);
         bool isBucketOurs = await EnsureBucketAsync(client, cancellationToken); // (1)
-        var payload = new BenchPayload(plan.Sizes.Largest);
+        var payload = new BenchPayload(plan.Sizes.Largest, plan.IsUnique ? plan.Prefix : null);
         BenchWorker[] workers = [.. Enumerable.Range(0, plan.Clients).Select(i => new BenchWorker(plan, payload, i))];
         try
         {
             Prepare(workers); // (2)
             if (plan is { Operations: { } count, IsPayloadSigned: true, Mix.Single: BenchOperation.Put })
             {
-                payload.PrepareHashes(count, plan.Sizes.Largest, plan.PartSize ?? plan.Sizes.Largest);
+                // A client that is faster than the others reaches object numbers beyond the count.
+                payload.PrepareHashes(plan.IsUnique ? 2L * count : count, plan.Sizes.Largest, plan.PartSize ?? plan.Sizes.Largest);
             }
 
             Connect(workers, cancellationToken);

@@ -11,8 +11,9 @@ namespace Cairn.Benchmarks.Http;
 /// <remarks>Ownership: disposing ends the process and removes the drives it was given.</remarks>
 internal sealed class ServerProcess : IAsyncDisposable
 {
-    public const string AccessKey = "benchmark";
-    public const string SecretKey = "benchmark-secret";
+    // Garage accepts only keys of this form.
+    public const string AccessKey = "GK0123456789abcdef01234567";
+    public const string SecretKey = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
     public const int ClusterNodes = 4;
 
     // A node that misses something may wait for it for ever.

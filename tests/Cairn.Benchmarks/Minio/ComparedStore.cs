@@ -19,13 +19,14 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
     // Cairn quarantines a drive that stalls or crawls for up to ten minutes, and heals it afterward.
     private static readonly TimeSpan HealingTimeout = TimeSpan.FromMinutes(12);
 
-    // MinIO is compiled ahead of time and the prototype has little code, so they only need to fill their pools and caches.
+    // The other stores are compiled ahead of time and the prototype has little code, so they only fill their pools and caches.
     private const int ShortWarmUpSeconds = 2;
 
     private readonly List<ServerProcess> _nodes = [];
     private readonly ConcurrentQueue<string?> _log = new();
     private (Uri Endpoint, ProcessStartInfo Command)[] _commands = [];
     private string[] _drives = [];
+    private IReplicatingStore? _replicating;
     private TestCertificate? _certificate;
     private int _runs;
 
@@ -51,9 +52,16 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
         string[] drives = shape.Nodes == 1
             ? [Path.Combine(folder, "drive{1...4}")]
             : [.. _drives.Select((path, drive) => $"{scheme}://{endpoints[drive / shape.DrivesPerNode].Authority}{path}")];
-        IEnumerable<ProcessStartInfo> commands = endpoints.Select(endpoint => kind == StoreKind.Prototype
+        _replicating = kind switch
+        {
+            StoreKind.SeaweedFS => new SeaweedSetup(program, folder, host, shape),
+            StoreKind.Garage => new GarageSetup(program, folder, host, shape),
+            _ => null,
+        };
+        IEnumerable<ProcessStartInfo> commands = endpoints.Select((endpoint, node) => kind == StoreKind.Prototype
             ? CreatePrototypeCommand(endpoint, endpoints)
-            : CreateCommand([.. ListOptions(endpoint, shape.Nodes, certificates), .. drives]));
+            : _replicating?.PrepareNode(node, endpoint)
+                ?? CreateCommand([.. ListOptions(endpoint, shape.Nodes, certificates), .. drives]));
         _commands = [.. endpoints.Zip(commands)];
         await LaunchAsync();
     }
@@ -70,8 +78,13 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
         await LaunchAsync();
     }
 
-    public async Task<Redundancy> ReadRedundancyAsync()
+    public async Task<Redundancy> ReadRedundancyAsync(StoreShape shape)
     {
+        if (_replicating is not null)
+        {
+            return Redundancy.OfCopies(shape.Copies);
+        }
+
         using S3Client client = FirstNode.CreateClient();
         return await Redundancy.ReadCodeAsync(client);
     }
@@ -122,9 +135,14 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
             _nodes.Add(ServerProcess.Launch(command, endpoint, _certificate?.CertificatePath, _log.Enqueue));
         }
 
-        foreach (ServerProcess node in kind == StoreKind.Prototype ? _nodes[..1] : _nodes)
+        if (_replicating is not null)
         {
-            await WaitUntilWritableAsync(node);
+            await RepeatUntilReadyAsync(() => Task.Run(_replicating.Configure));
+        }
+
+        foreach (ServerProcess node in kind is StoreKind.Prototype or StoreKind.SeaweedFS ? _nodes[..1] : _nodes)
+        {
+            await RepeatUntilReadyAsync(() => LoadGenerator.RunAsync(node, "--op put --operations 1 -c 1 --prefix ready/ --keep"));
         }
     }
 
@@ -142,7 +160,8 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
         // Like the AWS CLI, the client signs payloads only where TLS does not protect them.
         string signing = HasTls ? " --unsigned-payload" : "";
         string connections = row.IsReconnecting ? " --reconnect" : "";
-        string arguments = $"--op {operation} --size {row.SizeBytes} -c {row.Clients} --keep {length}{signing}{connections}";
+        string content = kind == StoreKind.Garage ? " --unique" : "";
+        string arguments = $"--op {operation} --size {row.SizeBytes} -c {row.Clients} --keep {length}{signing}{connections}{content}";
         return LoadGenerator.RunAsync(_nodes[0], arguments, onConnected: onConnected);
     }
 
@@ -198,6 +217,12 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
     // While a drive is missing, Cairn writes 1+3 shards and heals them later, which would distort both reads and writes.
     private async Task WaitUntilHealthyAsync()
     {
+        // The stores that replicate do not change their redundancy.
+        if (_replicating is not null)
+        {
+            return;
+        }
+
         using SocketsHttpHandler handler = new() { UseProxy = false };
         handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => _certificate!.Matches(shown);
         using HttpClient client = new(handler);
@@ -229,14 +254,14 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
         }
     }
 
-    private async Task WaitUntilWritableAsync(ServerProcess node)
+    private async Task RepeatUntilReadyAsync(Func<Task> attempt)
     {
         long started = Stopwatch.GetTimestamp();
         while (true)
         {
             try
             {
-                await LoadGenerator.RunAsync(node, "--op put --operations 1 -c 1 --prefix ready/ --keep");
+                await attempt();
                 return;
             }
             catch (InvalidOperationException failure)

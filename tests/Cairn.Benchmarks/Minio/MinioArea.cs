@@ -4,7 +4,7 @@ using Cairn.Benchmarks.Measurement;
 
 namespace Cairn.Benchmarks.Minio;
 
-/// <summary>Compares Cairn with MinIO and with a bare prototype, and prints a Markdown table.</summary>
+/// <summary>Compares Cairn with MinIO, a bare prototype and optionally other stores, and prints a Markdown table.</summary>
 /// <remarks>
 /// Method: each setup starts the servers on empty drives, and each row warms them up. In each round, they take turns at the same
 /// number of operations while the others are idle, and the order is reversed every round. A ratio is the median of the rounds' ratios
@@ -13,6 +13,8 @@ namespace Cairn.Benchmarks.Minio;
 /// </remarks>
 internal sealed class MinioArea(MinioOptions options)
 {
+    private readonly StoreColumn[] _columns = [.. StoreColumn.List(options)];
+
     // These lines follow the table.
     private readonly List<string> _notes = [];
 
@@ -42,8 +44,8 @@ internal sealed class MinioArea(MinioOptions options)
     {
         Console.WriteLine(MachineDescription.Read());
         Console.WriteLine($"Medians of {options.Rounds} rounds: rate; the servers' CPU time per operation; ratio to MinIO's rate.\n");
-        Console.WriteLine($"| Row | Nodes | Pair | MinIO | Cairn |{(options.Against is null ? "" : " Other build |")} Prototype |");
-        Console.WriteLine($"|---|---|---|---|---|---|{(options.Against is null ? "" : "---|")}");
+        Console.WriteLine($"| Row | Nodes | Pair | {string.Join(" | ", _columns.Select(column => column.Title))} |");
+        Console.WriteLine($"|---|---|---|{string.Concat(_columns.Select(_ => "---|"))}");
 
         // A single node sends no shards, so its private pair would repeat the default one.
         IEnumerable<(StoreShape, Protection)> setups =
@@ -63,43 +65,33 @@ internal sealed class MinioArea(MinioOptions options)
     private async Task CompareAsync(StoreShape shape, Protection pair)
     {
         string folder = Directory.CreateDirectory(ServerProcess.PickFolder(options.Drives)).FullName;
-        List<ComparedStore> stores =
-        [
-            new(options.Minio, StoreKind.Minio, pair, $"{folder}/minio"),
-            new(ServerProcess.Cairn, StoreKind.Cairn, pair, $"{folder}/cairn"),
-        ];
-        if (options.Against is { } other)
-        {
-            stores.Add(new ComparedStore(other, StoreKind.Cairn, pair, $"{folder}/other"));
-        }
-
-        // The prototype writes 2+2 shards, which larger clusters do not use.
-        if (shape.Drives == 4)
-        {
-            stores.Add(new ComparedStore(Environment.ProcessPath!, StoreKind.Prototype, pair, $"{folder}/prototype"));
-        }
-
+        Dictionary<StoreColumn, ComparedStore> stores = _columns.Where(column => column.AppliesTo(shape, pair)).ToDictionary(
+            column => column, column => new ComparedStore(column.Program, column.Kind, pair, $"{folder}/{column.FolderName}"));
         try
         {
-            await Task.WhenAll(stores.Select(store => store.StartAsync(options.Host, shape)));
-            foreach (ComparedStore store in stores.Where(store => store.Kind != StoreKind.Prototype))
+            await Task.WhenAll(stores.Values.Select(store => store.StartAsync(options.Host, shape)));
+            foreach ((StoreColumn column, ComparedStore store) in stores.Where(store => store.Key.Kind != StoreKind.Prototype))
             {
-                _notes.Add($"- Nodes {shape.Name}: {store.Kind} has {await store.ReadRedundancyAsync()}.");
+                _notes.Add($"- Nodes {shape.Name}: {column.Title} has {await store.ReadRedundancyAsync(shape)}.");
             }
 
             foreach (Workload row in options.Rows.Where(row => row.AppliesTo(pair)))
             {
-                ComparedStore[] running = [.. stores.Where(store => store.CanRun(row))];
-                List<Rate>[] columns = await MeasureAsync(await PrepareAsync(row, shape, running), running);
-                IEnumerable<string> cells = columns.Skip(1)
-                    .Select(rounds => $"{Describe(row, rounds)}; {DescribeRatio(rounds, columns[0])}");
-                Console.WriteLine(
-                    $"| {row.Name} | {shape.Name} | {pair} | {Describe(row, columns[0])} | {string.Join(" | ", cells)} |");
+                StoreColumn[] columns = [.. _columns.Where(column => stores.GetValueOrDefault(column)?.CanRun(row) == true)];
+                ComparedStore[] running = [.. columns.Select(column => stores[column])];
+                List<Rate>[] rounds = await MeasureAsync(await PrepareAsync(row, shape, running), running);
+                IEnumerable<string> cells = _columns.Select(column => Array.IndexOf(columns, column) switch
+                {
+                    < 0 => "",
+                    0 => Describe(row, rounds[0]),
+                    int own => $"{Describe(row, rounds[own])}; {DescribeRatio(rounds[own], rounds[0])}",
+                });
+                Console.WriteLine($"| {row.Name} | {shape.Name} | {pair} | {string.Join(" | ", cells)} |");
             }
         }
         finally
         {
-            foreach (ComparedStore store in stores)
+            foreach (ComparedStore store in stores.Values)
             {
                 await store.DisposeAsync();
             }

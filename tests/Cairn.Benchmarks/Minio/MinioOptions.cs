@@ -24,6 +24,7 @@ internal sealed record MinioOptions
           --drives PATH   the folder for the drives (default: artifacts/bench)
           --host ADDRESS  the IPv4 address on which the servers listen (default: 127.0.0.1)
           --minio PATH    the MinIO binary (default: the one that eng/programs.sh installs)
+          --also LIST     any of seaweedfs and garage, as further columns of the pair default
           --against PATH  another build of Cairn, as a further column
         """;
 
@@ -47,7 +48,14 @@ internal sealed record MinioOptions
 
     public string Minio { get; private init; } = Path.Combine(RepositoryRoot.Find(), "artifacts/programs/peers/bin/minio");
 
+    /// <summary>The stores that are compared besides MinIO.</summary>
+    public IReadOnlyList<StoreKind> Also { get; private init; } = [];
+
     public string? Against { get; private init; }
+
+    /// <summary>Returns the binary that eng/programs.sh installs for SeaweedFS or Garage.</summary>
+    public static string FindProgram(StoreKind kind) =>
+        Path.Combine(RepositoryRoot.Find(), "artifacts/programs", kind == StoreKind.Garage ? "peers/bin/garage" : "seaweedfs/bin/weed");
 
     /// <exception cref="FormatException">An option is unknown or has an invalid value.</exception>
     public static MinioOptions Parse(string[] arguments)
@@ -67,6 +75,8 @@ internal sealed record MinioOptions
                 "--keys" when number > 0 && number % Workload.KeysPerPage == 0 => options with { Keys = number },
                 "--pairs" when list.All(item => item is "private" or "default" or "tls") =>
                     options with { Pairs = [.. list.Select(item => Enum.Parse<Protection>(item, ignoreCase: true))] },
+                "--also" when list.All(item => item is "seaweedfs" or "garage") =>
+                    options with { Also = [.. list.Distinct().Select(item => Enum.Parse<StoreKind>(item, ignoreCase: true))] },
                 "--rounds" when number > 0 => options with { Rounds = number },
                 "--warm-up" when number > 0 => options with { WarmUpSeconds = number },
                 "--percent" when number > 0 => options with { Percent = number },

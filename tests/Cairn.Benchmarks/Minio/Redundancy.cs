@@ -6,6 +6,8 @@ namespace Cairn.Benchmarks.Minio;
 /// <summary>How a store protects an object, and which share of its drives that leaves for data.</summary>
 internal sealed record Redundancy(string Name, double UsableShare)
 {
+    public static Redundancy OfCopies(int copies) => new(copies == 1 ? "one copy and no redundancy" : $"{copies} copies", 1.0 / copies);
+
     /// <summary>Reads the erasure code from MinIO's admin API, which Cairn serves too.</summary>
     public static async Task<Redundancy> ReadCodeAsync(S3Client client)
     {

@@ -6,4 +6,6 @@ internal enum StoreKind
     Minio,
     Cairn,
     Prototype,
+    SeaweedFS,
+    Garage,
 }

@@ -12,6 +12,11 @@ internal sealed record StoreShape(string Name, int Nodes, int DrivesPerNode)
 
     public int Drives => Nodes * DrivesPerNode;
 
+    /// <summary>
+    /// The copies in a store that replicates. Three survive two failures, like 2+2 shards. Such a store never keeps two on one node.
+    /// </summary>
+    public int Copies => Math.Min(Nodes, 3);
+
     /// <summary>Returns the paths of a node's drives. The first node has the number 0.</summary>
     public string[] ListDrives(string folder, int node) =>
         [.. Enumerable.Range((node * DrivesPerNode) + 1, DrivesPerNode).Select(drive => $"{folder}/drive{drive}")];

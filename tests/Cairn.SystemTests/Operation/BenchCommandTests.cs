@@ -26,7 +26,7 @@ public sealed class BenchCommandTests
         var environment = new Dictionary<string, string> { ["CAIRN_ROOT_USER"] = node.AccessKey, ["CAIRN_ROOT_PASSWORD"] = node.SecretKey };
         var program = new ForeignProgram(CairnExecutable.FilePath, node.HomeFolder, environment);
         const string Reads = "get --objects 3 --operations 21 --verify";
-        foreach (string work in new[] { "put --operations 21", "put --objects 21", Reads, $"{Reads} --reconnect" })
+        foreach (string work in new[] { "put --operations 21", "put --objects 21", Reads, $"{Reads} --reconnect --unique" })
         {
             ProgramResult result = await program.RunAsync(
                 $"bench --endpoint http://127.0.0.1:{node.Port} --json -c 8 --duration 1m --op {work}".Split(' '), TimeSpan.FromMinutes(2));

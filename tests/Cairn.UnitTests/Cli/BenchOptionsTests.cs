@@ -85,4 +85,17 @@ public sealed class BenchOptionsTests
             System.Security.Cryptography.SHA256.HashData(one.Content(5, 70_000)[1_000..3_000])));
         Assert.Equal(expected, one.Hash(5, 1_000, 2_000));
     }
+
+    [Fact]
+    public void Unique_content_differs_between_objects_and_prefixes_but_not_between_runs()
+    {
+        BenchPayload[] runs = [new(64, "first/"), new(64, "second/"), new(64, "first/")];
+
+        IEnumerable<string> contents =
+            from run in runs
+            from number in Enumerable.Range(0, 100)
+            select Convert.ToHexString(run.Content(number, 64));
+
+        Assert.Equal(200, contents.Distinct().Count());
+    }
 }
