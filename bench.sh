@@ -3,12 +3,14 @@
 # ./bench.sh tables, ./bench.sh tables queries clickhouse postgresql, ./bench.sh sites, ./bench.sh transfers,
 # ./bench.sh minio --rows get-64m --nodes 1, ./bench.sh tpch --scale 1 --trino, ./bench.sh replication,
 # ./bench.sh idle --nodes 4 --seconds 3600, ./bench.sh in-process, ./bench.sh aged --percent 10, ./bench.sh copy --pairs 7,
-# ./bench.sh hard-disks --rows get1m,rebuild, ./bench.sh scale, ./bench.sh tables kafka.
+# ./bench.sh hard-disks --rows get1m,rebuild, ./bench.sh scale, ./bench.sh tables kafka,
+# ./bench.sh minio --nodes 4x4, ./bench.sh minio --rows list --also seaweedfs,garage, ./bench.sh network --rows get-1m,link-puts.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")"
 . eng/prerequisites.sh
 ensure_dotnet
 area=http
+launcher=()
 if [ "${1:-}" = kernels ]; then
   area=kernels
   shift
@@ -25,6 +27,13 @@ elif [ "${1:-}" = hard-disks ]; then
   shift
   ensure_packages gcc libc6-dev libfuse3-dev xfsprogs
   eng/programs.sh minio >&2
+elif [ "${1:-}" = network ]; then
+  area=network
+  shift
+  ensure_packages iproute2 procps
+  eng/programs.sh minio >&2
+  # The benchmark changes routes, so it gets a network that is not connected to the machine's.
+  launcher=(unshare --net)
 elif [ "${1:-}" = scale ]; then
   area=scale
   shift
@@ -44,7 +53,7 @@ fi
 if [ "$area" = http ] && [[ $# -eq 0 || " $* " == *' counts '* ]]; then
   ensure_packages gcc libc6-dev linux-perf
 fi
-if [[ $area =~ ^(aged|copy|hard-disks|http|idle|minio|scale|tables|tpch|sites|transfers|replication)$ ]] &&
+if [[ $area =~ ^(aged|copy|hard-disks|http|idle|minio|network|scale|tables|tpch|sites|transfers|replication)$ ]] &&
   [ -z "${CAIRN_EXECUTABLE:-}" ]; then
   # What is installed is measured: compiled ahead of time, where a development build spends its first minute compiling.
   ./build.sh folder >&2
@@ -54,4 +63,4 @@ if [ "$area" = copy ]; then
   exec artifacts/programs/analysts/bin/python -B tests/Cairn.SystemTests/Peers/Python/copy_speed.py "$@"
 fi
 dotnet build tests/Cairn.Benchmarks/Cairn.Benchmarks.csproj -c Release --nologo -v quiet >&2
-exec artifacts/bin/Cairn.Benchmarks/release/Cairn.Benchmarks "$area" "$@"
+exec "${launcher[@]}" artifacts/bin/Cairn.Benchmarks/release/Cairn.Benchmarks "$area" "$@"

@@ -8,6 +8,7 @@ using Cairn.Benchmarks.Idle;
 using Cairn.Benchmarks.InProcess;
 using Cairn.Benchmarks.Listing;
 using Cairn.Benchmarks.Minio;
+using Cairn.Benchmarks.Network;
 using Cairn.Benchmarks.Policy;
 using Cairn.Benchmarks.Prototype;
 using Cairn.Benchmarks.Replication;
@@ -29,6 +30,7 @@ var areas = new SortedDictionary<string, Func<string[], int>>(StringComparer.Ord
     ["in-process"] = InProcessArea.Run,
     ["listing"] = ListingArea.Run,
     ["minio"] = MinioArea.Run,
+    ["network"] = NetworkArea.Run,
     ["policy"] = PolicyArea.Run,
     ["prototype"] = PrototypeNode.Run,
     ["replication"] = ReplicationArea.Run,

@@ -41,11 +41,8 @@ internal sealed class DiskStore(string program, StoreKind kind, HardDiskOptions 
     {
         _disks.ForEach(disk => disk.Remount());
         string[] sync = kind == StoreKind.Minio ? ["env", $"MINIO_FS_OSYNC={options.MinioSync}"] : [];
-        _server = new ComparedStore(program, kind, Protection.Default, _folder)
-        {
-            Launcher = [.. _memory?.Launcher ?? [], .. sync],
-        };
-        return _server.StartAsync(IPAddress.Loopback, StoreShape.OneNode);
+        _server = new ComparedStore(program, kind, Protection.Default, _folder);
+        return _server.StartAsync([new NodePlace(IPAddress.Loopback, [.. _memory?.Launcher ?? [], .. sync])], StoreShape.OneNode);
     }
 
     /// <summary>Writes the objects that the arguments describe, and stops the server.</summary>

@@ -30,10 +30,9 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
     private TestCertificate? _certificate;
     private int _runs;
 
-    /// <summary>A command that runs each node, such as one that limits its memory.</summary>
-    public string[] Launcher { get; init; } = [];
-
     public StoreKind Kind => kind;
+
+    public IReadOnlyList<ServerProcess> Nodes => _nodes;
 
     public ServerProcess FirstNode => _nodes[0];
 
@@ -41,13 +40,18 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
 
     private bool HasTls => protection == Protection.Tls;
 
-    public async Task StartAsync(IPAddress host, StoreShape shape)
+    public Task StartAsync(IPAddress host, StoreShape shape) =>
+        StartAsync([.. Enumerable.Repeat(new NodePlace(host, Launcher: []), shape.Nodes)], shape);
+
+    /// <summary>Starts one node in each place. Only Cairn and MinIO without TLS can have different hosts, or launchers.</summary>
+    public async Task StartAsync(IReadOnlyList<NodePlace> places, StoreShape shape)
     {
+        IPAddress host = places[0].Host;
         string certificates = Path.Combine(folder, "certs");
         Directory.CreateDirectory(certificates);
         _certificate = HasTls ? new TestCertificate(certificates, host) : null;
         string scheme = HasTls ? "https" : "http";
-        Uri[] endpoints = [.. Enumerable.Range(0, shape.Nodes).Select(_ => new Uri($"{scheme}://{host}:{ServerProcess.FindPort()}"))];
+        Uri[] endpoints = [.. places.Select(place => new Uri($"{scheme}://{place.Host}:{ServerProcess.FindPort()}"))];
         _drives = [.. Enumerable.Range(0, shape.Nodes).SelectMany(node => shape.ListDrives(folder, node))];
         string[] drives = shape.Nodes == 1
             ? [Path.Combine(folder, "drive{1...4}")]
@@ -61,7 +65,7 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
         IEnumerable<ProcessStartInfo> commands = endpoints.Select((endpoint, node) => kind == StoreKind.Prototype
             ? CreatePrototypeCommand(endpoint, endpoints)
             : _replicating?.PrepareNode(node, endpoint)
-                ?? CreateCommand([.. ListOptions(endpoint, shape.Nodes, certificates), .. drives]));
+                ?? CreateCommand([.. places[node].Launcher, program, .. ListOptions(endpoint, shape.Nodes, certificates), .. drives]));
         _commands = [.. endpoints.Zip(commands)];
         await LaunchAsync();
     }
@@ -118,6 +122,46 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
         }
 
         return new Rate(report.OperationsPerSecond, (ReadCpuMicroseconds() - before) / row.Operations);
+    }
+
+    /// <summary>While a drive is missing, Cairn writes 1+3 shards and heals them later, which would distort reads and writes.</summary>
+    public async Task WaitUntilHealthyAsync()
+    {
+        // The stores that replicate do not change their redundancy.
+        if (_replicating is not null)
+        {
+            return;
+        }
+
+        using SocketsHttpHandler handler = new() { UseProxy = false };
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => _certificate!.Matches(shown);
+        using HttpClient client = new(handler);
+        Uri health = new(_nodes[0].Endpoint + (kind == StoreKind.Minio ? "/minio/health/cluster" : "/health/whole"));
+        long started = Stopwatch.GetTimestamp();
+        bool isReported = false;
+        while (true)
+        {
+            using HttpResponseMessage response = await client.GetAsync(health);
+            if (response.IsSuccessStatusCode)
+            {
+                return;
+            }
+
+            string state = await response.Content.ReadAsStringAsync() + string.Join('\n', _log.TakeLast(20));
+            TimeSpan waited = Stopwatch.GetElapsedTime(started);
+            if (waited > HealingTimeout)
+            {
+                throw new TimeoutException($"{program} is not healthy: {state}");
+            }
+
+            if (waited > TimeSpan.FromSeconds(10) && !isReported)
+            {
+                isReported = true;
+                await Console.Error.WriteLineAsync($"Waiting until {program} is healthy: {state}");
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(500));
+        }
     }
 
     public async ValueTask DisposeAsync()
@@ -184,9 +228,8 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
         return arguments;
     }
 
-    private ProcessStartInfo CreateCommand(string[] arguments)
+    private ProcessStartInfo CreateCommand(string[] command)
     {
-        string[] command = [.. Launcher, program, .. arguments];
         ProcessStartInfo start = new(command[0], command[1..]);
         string prefix = kind == StoreKind.Minio ? "MINIO" : "CAIRN";
         start.Environment[$"{prefix}_ROOT_USER"] = ServerProcess.AccessKey;
@@ -212,46 +255,6 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
         }
 
         return start;
-    }
-
-    // While a drive is missing, Cairn writes 1+3 shards and heals them later, which would distort both reads and writes.
-    private async Task WaitUntilHealthyAsync()
-    {
-        // The stores that replicate do not change their redundancy.
-        if (_replicating is not null)
-        {
-            return;
-        }
-
-        using SocketsHttpHandler handler = new() { UseProxy = false };
-        handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => _certificate!.Matches(shown);
-        using HttpClient client = new(handler);
-        Uri health = new(_nodes[0].Endpoint + (kind == StoreKind.Minio ? "/minio/health/cluster" : "/health/whole"));
-        long started = Stopwatch.GetTimestamp();
-        bool isReported = false;
-        while (true)
-        {
-            using HttpResponseMessage response = await client.GetAsync(health);
-            if (response.IsSuccessStatusCode)
-            {
-                return;
-            }
-
-            string state = await response.Content.ReadAsStringAsync() + string.Join('\n', _log.TakeLast(20));
-            TimeSpan waited = Stopwatch.GetElapsedTime(started);
-            if (waited > HealingTimeout)
-            {
-                throw new TimeoutException($"{program} is not healthy: {state}");
-            }
-
-            if (waited > TimeSpan.FromSeconds(10) && !isReported)
-            {
-                isReported = true;
-                await Console.Error.WriteLineAsync($"Waiting until {program} is healthy: {state}");
-            }
-
-            await Task.Delay(TimeSpan.FromMilliseconds(500));
-        }
     }
 
     private async Task RepeatUntilReadyAsync(Func<Task> attempt)
