@@ -127,15 +127,15 @@ internal sealed class ServerProcess : IAsyncDisposable
     public static string PickFolder(string parent) => Path.Combine(
         parent, $"cairn-bench-{Text(Environment.ProcessId)}-{Path.GetRandomFileName()}");
 
-    /// <summary>Creates a client with its own connections, which accepts the server's self-signed certificate.</summary>
-    public S3Client CreateClient() => new(new S3ClientOptions
+    /// <summary>The options for a client, which accepts the server's self-signed certificate.</summary>
+    public S3ClientOptions ClientOptions => new()
     {
         Endpoint = new Uri(Endpoint),
         AccessKey = AccessKey,
         SecretKey = SecretKey,
         BypassesProxy = true,
         AcceptsAnyCertificate = CertificatePath is not null,
-    });
+    };
 
     /// <summary>Resident memory in MiB: of the process, without the page cache.</summary>
     public double ReadResidentMiB() => ReadStatusMiB("VmRSS:");

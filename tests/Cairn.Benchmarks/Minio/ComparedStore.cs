@@ -3,7 +3,6 @@ using System.Diagnostics;
 using System.Net;
 using Cairn.Benchmarks.Drives;
 using Cairn.Benchmarks.Http;
-using Cairn.Client.S3;
 using Cairn.SystemTests.Harness;
 
 namespace Cairn.Benchmarks.Minio;
@@ -89,8 +88,7 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
             return Redundancy.OfCopies(shape.Copies);
         }
 
-        using S3Client client = FirstNode.CreateClient();
-        return await Redundancy.ReadCodeAsync(client);
+        return await Redundancy.ReadCodeAsync(FirstNode.ClientOptions);
     }
 
     public bool CanRun(Workload row) => kind != StoreKind.Prototype || row.HasFloor;

@@ -9,8 +9,10 @@ internal sealed record Redundancy(string Name, double UsableShare)
     public static Redundancy OfCopies(int copies) => new(copies == 1 ? "one copy and no redundancy" : $"{copies} copies", 1.0 / copies);
 
     /// <summary>Reads the erasure code from MinIO's admin API, which Cairn serves too.</summary>
-    public static async Task<Redundancy> ReadCodeAsync(S3Client client)
+    public static async Task<Redundancy> ReadCodeAsync(S3ClientOptions server)
     {
+        // Requests to that API are signed for no region.
+        using S3Client client = new(server with { Region = "" });
         using HttpResponseMessage response = await client.SendRequestAsync(new(HttpMethod.Get, key: "minio/admin/v3/info"), default);
         using JsonDocument info = JsonDocument.Parse(await response.Content.ReadAsStringAsync());
         JsonElement backend = info.RootElement.GetProperty("backend");

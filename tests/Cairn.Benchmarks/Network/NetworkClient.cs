@@ -13,7 +13,7 @@ internal sealed class NetworkClient(ServerProcess node) : IDisposable
     private static readonly byte[] Content = RandomNumberGenerator.GetBytes(64 << 20);
     private static readonly ParallelOptions Concurrency = new() { MaxDegreeOfParallelism = 8 };
 
-    private readonly S3Client _client = node.CreateClient();
+    private readonly S3Client _client = new(node.ClientOptions);
 
     public async Task PutAsync(string key, int bytes)
     {
