@@ -4,7 +4,8 @@
 # ./bench.sh minio --rows get-64m --nodes 1, ./bench.sh tpch --scale 1 --trino, ./bench.sh replication,
 # ./bench.sh idle --nodes 4 --seconds 3600, ./bench.sh in-process, ./bench.sh aged --percent 10, ./bench.sh copy --pairs 7,
 # ./bench.sh hard-disks --rows get1m,rebuild, ./bench.sh scale, ./bench.sh tables kafka,
-# ./bench.sh minio --nodes 4x4, ./bench.sh minio --rows list --also seaweedfs,garage, ./bench.sh network --rows get-1m,link-puts.
+# ./bench.sh minio --nodes 4x4, ./bench.sh minio --rows list --also seaweedfs,garage, ./bench.sh network --rows get-1m,link-puts,
+# ./bench.sh growth-4k --max-keys 1000000.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")"
 . eng/prerequisites.sh

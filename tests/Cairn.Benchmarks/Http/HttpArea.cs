@@ -9,6 +9,9 @@ internal static class HttpArea
     /// <summary>In both lists, because it works with and without --against.</summary>
     private static readonly StartupRow Startup = new();
 
+    /// <summary>Runs only if it is named, because it takes half of the free disk.</summary>
+    private static readonly GrowthRow DiskGrowth = new(fillsDisk: true);
+
     private static readonly IReadOnlyList<IHttpRow> Rows =
     [
         new RatioRow("small-put", "put", "4KiB", 64, Bar: 0.40),
@@ -30,7 +33,8 @@ internal static class HttpArea
         Startup,
         new WarmUpRow("first-puts", "put"),
         new WarmUpRow("first-gets", "get"),
-        new GrowthRow(),
+        new GrowthRow(fillsDisk: false),
+        DiskGrowth,
         new ClusterRow("cluster-put", "put"),
         new ClusterRow("cluster-get", "get"),
         new CountsRow(),
@@ -60,6 +64,7 @@ internal static class HttpArea
         Usage: http [row...] [--runs 5] [--seconds 5] [--keys 1000000] [--nodes 4] [--drives folder] [--json file]
         Rows: {string.Join(", ", Rows.Select(row => row.Name))}.
         --stored-mib is the amount of data in the row recode (2048).
+        --max-keys limits the objects of the row growth-4k (at least 20000). That row runs only if it is named.
         --drives is where the nodes keep their data; rows that measure the processor use /dev/shm whatever it says.
 
         Usage: http [row...] --file-system ext4,xfs,tmpfs [--against program] [--runs 5] [--warm-up 20] [--json file]
@@ -82,7 +87,7 @@ internal static class HttpArea
         HttpSettings? settings = HttpSettings.Parse(args, out List<string> names);
         IReadOnlyList<IHttpRow> rows = settings is { FileSystems: not null } or { Against: not null } ? CostRows
             : names.Count > 0 ? Rows
-            : [.. Rows.Union(CostRows)];
+            : [.. Rows.Union(CostRows).Except([DiskGrowth])];
         IHttpRow[] chosen = [.. rows.Where(row => names.Count == 0 || names.Contains(row.Name))];
         if (settings is null || names.Any(name => rows.All(row => row.Name != name)))
         {

@@ -14,6 +14,9 @@ internal sealed record HttpSettings
     /// <summary>Keys of the rows that need many.</summary>
     public int Keys { get; init; } = 1_000_000;
 
+    /// <summary>The highest number of objects in the row growth-4k.</summary>
+    public int MaxKeys { get; init; } = int.MaxValue;
+
     /// <summary>The amount of data that the row recode stores, in MiB.</summary>
     public int StoredMiB { get; init; } = 2048;
 
@@ -55,6 +58,7 @@ internal sealed record HttpSettings
                 ("--runs", _, > 0) => settings with { Runs = number },
                 ("--seconds", _, > 0) => settings with { Seconds = number },
                 ("--keys", _, > 0) => settings with { Keys = number },
+                ("--max-keys", _, >= ObjectClones.Originals) => settings with { MaxKeys = number },
                 ("--stored-mib", _, >= 256) => settings with { StoredMiB = number },
                 ("--nodes", _, >= 4) => settings with { Nodes = number },
                 ("--drives", not null, _) => settings with { DriveRoot = Path.GetFullPath(value) },

@@ -1,6 +1,7 @@
 using Cairn.Cli.Bench;
 using Cairn.Drives.Format;
 using Cairn.Drives.Index;
+using Cairn.Drives.Index.Packs;
 using Cairn.Drives.Index.RocksDb;
 using Cairn.Drives.Mounting;
 using Cairn.Drives.Records;
@@ -10,7 +11,7 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Benchmarks.Http;
 
-/// <summary>Multiplies the tiny objects on a stopped drive by writing index rows, which is far faster than PUTs.</summary>
+/// <summary>Multiplies the small objects on a stopped drive by writing index rows and packs, which is far faster than PUTs.</summary>
 /// <remarks>
 /// A clone has its own key, data id and shard. The rest comes from an object in the same partition, so each drive holds
 /// the shard that the layout expects. The last tenth is written in a second pass over the keys, so that table files
@@ -28,15 +29,19 @@ internal sealed class ObjectClones
 
     private readonly BenchKeys _keys = new(Prefix, Folders);
     private readonly Dictionary<int, (RegisterHead Head, ShardRow Shard)> _originals = [];
-    private readonly IndexBatch _batch = new();
+    private readonly List<IndexChange> _changes = [];
     private readonly RocksDbHandle _index;
     private readonly WriteBatchEncoder _encoder;
+    private readonly PackStore _packs;
+    private readonly PackWriter _packWriter;
     private readonly BucketId _bucket;
     private ulong _lastData;
 
-    private ObjectClones(RocksDbHandle index, BucketId bucket)
+    private ObjectClones(RocksDbHandle index, PackStore packs, BucketId bucket)
     {
         _index = index;
+        _packs = packs;
+        _packWriter = new PackWriter(packs, index.FindShard, new RocksDbSizes().PackBytes);
         _bucket = bucket;
         _encoder = new WriteBatchEncoder(index.FamilyIds());
     }
@@ -50,7 +55,8 @@ internal sealed class ObjectClones
         RocksDbHandle index = RocksDbHandle.Open(settings, static unused => unused.Close());
         try
         {
-            ObjectClones clones = new(index, bucket);
+            using PackStore packs = PackStore.Open(settings.Path, ListPacks(index), isReadOnly: false, maxOpen: 16);
+            ObjectClones clones = new(index, packs, bucket);
             clones.ReadOriginals();
             int lastTenth = Math.Max(Originals, total / 10 * 9);
             clones.Write(Originals, lastTenth);
@@ -72,6 +78,16 @@ internal sealed class ObjectClones
         return RegisterKey.FromEncoded(objects.Key.ToArray()).Bucket;
     }
 
+    private static IEnumerable<(long Number, long Length, long Live)> ListPacks(RocksDbHandle index)
+    {
+        using RocksDbCursor rows = new(index, null, IndexFamily.Shards, PackRow.Lower, PackRow.Upper);
+        while (rows.MoveNext())
+        {
+            (long length, long live) = PackRow.Decode(rows.Key, rows.Value.ToArray());
+            yield return (PackRow.PackOf(rows.Key), length, live);
+        }
+    }
+
     private RegisterKey KeyOf(int number)
     {
         Span<byte> name = stackalloc byte[64];
@@ -86,7 +102,9 @@ internal sealed class ObjectClones
             _index.TryGet(IndexFamily.Heads, key, BlockUse.Kept, out byte[]? row);
             RegisterHead head = RegisterHead.Decode(key, row);
             byte[] shardKey = ShardRow.Key(head.Entries.Single().Value.Data.Single());
-            _originals.TryAdd(PartitionFilter.PartitionOf(key), (head, ShardRow.Decode(shardKey, _index.FindShard(shardKey))));
+            byte[]? stored = _index.FindShard(shardKey);
+            byte[]? shard = PackPlace.TryDecode(stored, out PackPlace place) ? _packs.TryRead(place) : stored;
+            _originals.TryAdd(PartitionFilter.PartitionOf(key), (head, ShardRow.Decode(shardKey, shard)));
         }
     }
 
@@ -98,10 +116,11 @@ internal sealed class ObjectClones
             for (int number = start; number < end; number += Folders)
             {
                 Add(KeyOf(number));
-                if (_batch.Changes.Count >= BatchRows || number + Folders >= end)
+                if (_changes.Count >= BatchRows || number + Folders >= end)
                 {
-                    _index.Write(_encoder.Encode(_batch.Changes).Span);
-                    _batch.Clear();
+                    _packWriter.Stow(_changes, mayReplace: false);
+                    _index.Write(_encoder.Encode(_changes).Span);
+                    _changes.Clear();
                 }
             }
         }
@@ -113,8 +132,11 @@ internal sealed class ObjectClones
         StoredEntry entry = head.Entries[0];
         DataId data = new(++_lastData, entry.Value.Data[0].Random);
         entry = entry with { Value = EntryValue.Of(entry.ToRegisterEntry() with { Data = [data] }) };
-        _batch.Put(IndexFamily.Heads, key.Encoded, (head with { Entries = [entry] }).Encode(key.Encoded.Span));
+        Put(IndexFamily.Heads, key.Encoded, (head with { Entries = [entry] }).Encode(key.Encoded.Span));
         byte[] shardKey = ShardRow.Key(data);
-        _batch.Put(IndexFamily.Shards, shardKey, (shard with { Referrers = [new(key, entry.Slot)] }).Encode(shardKey));
+        Put(IndexFamily.Shards, shardKey, (shard with { Referrers = [new(key, entry.Slot)] }).Encode(shardKey));
     }
+
+    private void Put(IndexFamily family, ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value) =>
+        _changes.Add(new IndexChange(family, key, value, false));
 }

@@ -1,31 +1,40 @@
 namespace Cairn.Benchmarks.Http.Rows;
 
-/// <summary>The rates of small requests on a node with --keys objects, against a node with 10,000.</summary>
+/// <summary>The rates of small requests on a node with many objects, against a node with 10,000.</summary>
 /// <remarks>
 /// Both nodes are warm and take turns. Each round deletes what it has written, so the small store stays small. Most of
 /// the large store consists of <see cref="ObjectClones"/>.
 /// </remarks>
-internal sealed class GrowthRow : IHttpRow
+/// <param name="fillsDisk">
+/// If true, the objects have 4 KiB and fill half of the free disk. Otherwise, there are --keys objects of 256 bytes.
+/// </param>
+internal sealed class GrowthRow(bool fillsDisk) : IHttpRow
 {
     private const double Bar = 0.7;
     private const int FewKeys = 10_000;
     private const int WarmUpRounds = 3;
 
-    private static readonly string Objects = $"--size 256 --folders {ObjectClones.Folders} --clients 64";
+    // Each of the four drives holds a shard of 2 KiB for an object of 4 KiB, and its rows.
+    private const int StoredBytesPerObject = 4 * (2_048 + 300);
 
-    public string Name => "growth";
+    private readonly string _objects = $"--size {(fillsDisk ? "4KiB" : "256")} --folders {ObjectClones.Folders} --clients 64";
 
-    public string Description => "put and get 256 bytes with --keys objects, against 10,000 objects";
+    public string Name => fillsDisk ? "growth-4k" : "growth";
+
+    public string Description => fillsDisk
+        ? "put and get 4 KiB with as many objects as fit in half of the free disk (at most --max-keys), against 10,000 objects"
+        : "put and get 256 bytes with --keys objects, against 10,000 objects";
 
     public async Task<IReadOnlyList<HttpFigure>> MeasureAsync(HttpSettings settings)
     {
+        int keys = fillsDisk ? CountFittingKeys(settings) : settings.Keys;
         string folder = ServerProcess.PickFolder(settings, isInMemory: false);
         await using ServerProcess original = await ServerProcess.StartCairnAsync(folder);
         await FillAsync(original, ObjectClones.Originals);
         await original.StopAsync();
-        await Console.Error.WriteLineAsync($"   cloning them into {settings.Keys:N0} objects");
+        await Console.Error.WriteLineAsync($"   cloning them into {keys:N0} objects");
         await Task.WhenAll(Directory.GetDirectories(folder, "drive*")
-            .Select(drive => Task.Run(() => ObjectClones.FillAsync(drive, settings.Keys))));
+            .Select(drive => Task.Run(() => ObjectClones.FillAsync(drive, keys))));
         await using ServerProcess large = await ServerProcess.StartCairnAsync(folder);
         await using ServerProcess small = await ServerProcess.StartCairnAsync(ServerProcess.PickFolder(settings, isInMemory: false));
         await FillAsync(small, FewKeys);
@@ -38,17 +47,24 @@ internal sealed class GrowthRow : IHttpRow
             string duration = LoadGenerator.Seconds(settings.Seconds);
             string get = $"--op get --prefix {ObjectClones.Prefix} --reuse --keep --duration {duration} --objects";
             string put = $"--op put --prefix round{round}/ --operations {FewKeys} --duration 10m";
-            gets.Add((await RateAsync(large, $"{get} {settings.Keys}"), await RateAsync(small, $"{get} {FewKeys}")));
+            gets.Add((await RateAsync(large, $"{get} {keys}"), await RateAsync(small, $"{get} {FewKeys}")));
             puts.Add((await RateAsync(large, put), await RateAsync(small, put)));
             await Console.Error.WriteLineAsync(
                 $"   put {puts[^1].Large:F0} against {puts[^1].Small:F0} op/s, get {gets[^1].Large:F0} against {gets[^1].Small:F0}");
         }
 
-        await Console.Error.WriteLineAsync($"   the large node has {large.ReadResidentMiB():F0} MiB resident");
-        return [Figure($"put at {settings.Keys:N0} keys", puts), Figure($"get at {settings.Keys:N0} keys", gets)];
+        string stored = SystemCommand.Run("du", "--summarize", "--block-size=1M", folder).Split('\t')[0];
+        await Console.Error.WriteLineAsync($"   the large node has {large.ReadResidentMiB():F0} MiB resident, and {stored} MiB on disk");
+        return [Figure($"put at {keys:N0} keys", puts), Figure($"get at {keys:N0} keys", gets)];
     }
 
-    private static async Task FillAsync(ServerProcess node, int keys)
+    private static int CountFittingKeys(HttpSettings settings)
+    {
+        long free = new DriveInfo(Directory.CreateDirectory(settings.DriveRoot).FullName).AvailableFreeSpace;
+        return (int)Math.Max(ObjectClones.Originals, Math.Min(free / 2 / StoredBytesPerObject, settings.MaxKeys));
+    }
+
+    private async Task FillAsync(ServerProcess node, int keys)
     {
         await Console.Error.WriteLineAsync($"   writing {keys:N0} objects");
         await RateAsync(node, $"--op put --prefix {ObjectClones.Prefix} --objects {keys} --keep --duration 10m");
@@ -68,8 +84,8 @@ internal sealed class GrowthRow : IHttpRow
         while (node.ReadProcessorTime() - before > period / 4);
     }
 
-    private static async Task<double> RateAsync(ServerProcess node, string arguments) =>
-        (await LoadGenerator.RunAsync(node, $"{Objects} {arguments}")).OperationsPerSecond;
+    private async Task<double> RateAsync(ServerProcess node, string arguments) =>
+        (await LoadGenerator.RunAsync(node, $"{_objects} {arguments}")).OperationsPerSecond;
 
     private HttpFigure Figure(string what, List<(double Large, double Small)> rounds)
     {
