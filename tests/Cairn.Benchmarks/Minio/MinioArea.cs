@@ -40,6 +40,13 @@ internal sealed class MinioArea(MinioOptions options)
         return $"{ratio.Median:F2}x ({ratio.Lowest:F2} to {ratio.Highest:F2})";
     }
 
+    private static string DescribeCores(Workload row, List<Rate> rounds)
+    {
+        const double BytesPerSecond = 100e9 / 8;
+        double cpuSeconds = Spread.Of(rounds.Select(round => round.CpuMicroseconds / 1e6)).Median;
+        return $"{BytesPerSecond / row.SizeBytes * cpuSeconds:N0}";
+    }
+
     private async Task RunAsync()
     {
         Console.WriteLine(MachineDescription.Read());
@@ -87,6 +94,12 @@ internal sealed class MinioArea(MinioOptions options)
                     int own => $"{Describe(row, rounds[own])}; {DescribeRatio(rounds[own], rounds[0])}",
                 });
                 Console.WriteLine($"| {row.Name} | {shape.Name} | {pair} | {string.Join(" | ", cells)} |");
+                if (row.SizeBytes == 64 << 20)
+                {
+                    string cores = string.Join(", ", columns.Zip(rounds, (column, own) => $"{column.Title} {DescribeCores(row, own)}"));
+                    _notes.Add($"- Cores of all nodes for 100 Gbit/s of {row.Name} (nodes {shape.Name}, {pair}): {cores}. "
+                        + "This is computed from the CPU time, not measured.");
+                }
             }
         }
         finally
