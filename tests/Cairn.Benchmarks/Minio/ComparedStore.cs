@@ -25,11 +25,13 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
     private readonly ConcurrentQueue<string?> _log = new();
     private (Uri Endpoint, ProcessStartInfo Command)[] _commands = [];
     private string[] _drives = [];
-    private IReplicatingStore? _replicating;
     private TestCertificate? _certificate;
     private int _runs;
 
     public StoreKind Kind => kind;
+
+    /// <summary>Null for a store with an erasure code.</summary>
+    public IReplicatingStore? Replicating { get; private set; }
 
     public IReadOnlyList<ServerProcess> Nodes => _nodes;
 
@@ -55,7 +57,7 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
         string[] drives = shape.Nodes == 1
             ? [Path.Combine(folder, "drive{1...4}")]
             : [.. _drives.Select((path, drive) => $"{scheme}://{endpoints[drive / shape.DrivesPerNode].Authority}{path}")];
-        _replicating = kind switch
+        Replicating = kind switch
         {
             StoreKind.SeaweedFS => new SeaweedSetup(program, folder, host, shape),
             StoreKind.Garage => new GarageSetup(program, folder, host, shape),
@@ -63,7 +65,7 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
         };
         IEnumerable<ProcessStartInfo> commands = endpoints.Select((endpoint, node) => kind == StoreKind.Prototype
             ? CreatePrototypeCommand(endpoint, endpoints)
-            : _replicating?.PrepareNode(node, endpoint)
+            : Replicating?.PrepareNode(node, endpoint)
                 ?? CreateCommand([.. places[node].Launcher, program, .. ListOptions(endpoint, shape.Nodes, certificates), .. drives]));
         _commands = [.. endpoints.Zip(commands)];
         await LaunchAsync();
@@ -83,7 +85,7 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
 
     public async Task<Redundancy> ReadRedundancyAsync(StoreShape shape)
     {
-        if (_replicating is not null)
+        if (Replicating is not null)
         {
             return Redundancy.OfCopies(shape.Copies);
         }
@@ -126,7 +128,7 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
     public async Task WaitUntilHealthyAsync()
     {
         // The stores that replicate do not change their redundancy.
-        if (_replicating is not null)
+        if (Replicating is not null)
         {
             return;
         }
@@ -177,20 +179,22 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
             _nodes.Add(ServerProcess.Launch(command, endpoint, _certificate?.CertificatePath, _log.Enqueue));
         }
 
-        if (_replicating is not null)
+        if (Replicating is not null)
         {
-            await RepeatUntilReadyAsync(() => Task.Run(_replicating.Configure));
+            await RepeatUntilReadyAsync(() => Task.Run(Replicating.Configure));
         }
 
         foreach (ServerProcess node in kind is StoreKind.Prototype or StoreKind.SeaweedFS ? _nodes[..1] : _nodes)
         {
-            await RepeatUntilReadyAsync(() => LoadGenerator.RunAsync(node, "--op put --operations 1 -c 1 --prefix ready/ --keep"));
+            // A run whose time ends before its only request does would count as a success.
+            const string Probe = "--op put --operations 1 -c 1 --prefix ready/ --keep --duration 5m";
+            await RepeatUntilReadyAsync(() => LoadGenerator.RunAsync(node, Probe));
         }
     }
 
     private double ReadCpuMicroseconds() => _nodes.Sum(node => node.ReadProcessorTime().TotalMicroseconds);
 
-    private Task<LoadReport> RunAsync(Workload row, string length, Action? onConnected = null)
+    private async Task<LoadReport> RunAsync(Workload row, string length, Action? onConnected = null)
     {
         string operation = row switch
         {
@@ -204,7 +208,14 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
         string connections = row.IsReconnecting ? " --reconnect" : "";
         string content = kind == StoreKind.Garage ? " --unique" : "";
         string arguments = $"--op {operation} --size {row.SizeBytes} -c {row.Clients} --keep {length}{signing}{connections}{content}";
-        return LoadGenerator.RunAsync(_nodes[0], arguments, onConnected: onConnected);
+        try
+        {
+            return await LoadGenerator.RunAsync(_nodes[0], arguments, onConnected: onConnected);
+        }
+        catch (InvalidOperationException failure)
+        {
+            throw new InvalidOperationException($"{failure.Message}\n{program} logged:\n{string.Join('\n', _log.TakeLast(20))}", failure);
+        }
     }
 
     private ProcessStartInfo CreatePrototypeCommand(Uri own, Uri[] all) =>

@@ -64,6 +64,15 @@ internal sealed class GarageSetup(string program, string folder, IPAddress host,
         Run(0, "key", "allow", "--create-bucket", ServerProcess.AccessKey);
     }
 
+    /// <summary>Applies from the next start.</summary>
+    public void DisableSyncs()
+    {
+        foreach (string path in Enumerable.Range(0, shape.Nodes).Select(ConfigurationOf))
+        {
+            File.WriteAllText(path, File.ReadAllText(path).Replace("_fsync = true", "_fsync = false", StringComparison.Ordinal));
+        }
+    }
+
     private string ConfigurationOf(int node) => $"{folder}/garage{node}.toml";
 
     private string Run(int node, params string[] arguments) =>

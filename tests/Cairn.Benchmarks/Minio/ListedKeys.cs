@@ -19,11 +19,18 @@ internal static class ListedKeys
     public static async Task FillAsync(ComparedStore store, StoreShape shape, int keys)
     {
         await Console.Error.WriteLineAsync($"Writing {keys:N0} keys into {store.Kind}.");
+        if (store.Replicating is GarageSetup garage)
+        {
+            // With syncs, a million PUTs take hours. Syncs do not affect a listing, and no row follows it.
+            garage.DisableSyncs();
+            await store.ChangeDrivesAsync(_ => Task.CompletedTask);
+        }
+
         int originals = store.Kind switch
         {
             StoreKind.Minio => MinioClones.Originals,
 
-            // A clone needs a shard on every drive, which a small object does not have in a wide code.
+            // Cloning needs a shard of every object on every drive.
             StoreKind.Cairn when shape.Drives == 4 => Math.Min(keys, ObjectClones.Originals),
             _ => keys,
         };

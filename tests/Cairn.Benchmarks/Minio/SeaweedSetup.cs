@@ -11,6 +11,9 @@ namespace Cairn.Benchmarks.Minio;
 /// </remarks>
 internal sealed class SeaweedSetup(string program, string folder, IPAddress host, StoreShape shape) : IReplicatingStore
 {
+    // A new master creates no volume for 15 seconds. Concurrent PUTs fail during that time, although a single one may succeed.
+    private static readonly TimeSpan FirstVolumeDelay = TimeSpan.FromSeconds(20);
+
     private readonly (int Http, int Grpc) _master = (ServerProcess.FindPort(), ServerProcess.FindPort());
 
     private string MasterAddress => $"{host}:{_master.Http}.{_master.Grpc}";
@@ -42,6 +45,8 @@ internal sealed class SeaweedSetup(string program, string folder, IPAddress host
         {
             throw new InvalidOperationException($"SeaweedFS has not accepted the rule for syncs: {rules}");
         }
+
+        Thread.Sleep(FirstVolumeDelay);
     }
 
     // The default gRPC port is 10,000 above the HTTP port, which can exceed the highest port.
