@@ -131,10 +131,17 @@ internal sealed class ObjectClones
         (RegisterHead head, ShardRow shard) = _originals[PartitionFilter.PartitionOf(key.Encoded.Span)];
         StoredEntry entry = head.Entries[0];
         DataId data = new(++_lastData, entry.Value.Data[0].Random);
-        entry = entry with { Value = EntryValue.Of(entry.ToRegisterEntry() with { Data = [data] }) };
-        Put(IndexFamily.Heads, key.Encoded, (head with { Entries = [entry] }).Encode(key.Encoded.Span));
         byte[] shardKey = ShardRow.Key(data);
-        Put(IndexFamily.Shards, shardKey, (shard with { Referrers = [new(key, entry.Slot)] }).Encode(shardKey));
+        byte[] shardRow = (shard with { Referrers = [new(key, entry.Slot)] }).Encode(shardKey);
+
+        // A drive serves a shard only if the head has the checksum of its row, which covers the key and the data ID.
+        entry = entry with
+        {
+            Value = EntryValue.Of(entry.ToRegisterEntry() with { Data = [data] }),
+            Proofs = entry.Proofs.With(0, new InlineProof(entry.Value.ShardIndex, ShardRow.SealOf(shardRow))),
+        };
+        Put(IndexFamily.Heads, key.Encoded, (head with { Entries = [entry] }).Encode(key.Encoded.Span));
+        Put(IndexFamily.Shards, shardKey, shardRow);
     }
 
     private void Put(IndexFamily family, ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value) =>
