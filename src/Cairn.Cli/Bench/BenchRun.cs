@@ -5,7 +5,7 @@ namespace Cairn.Cli.Bench;
 
 /// <summary>A benchmark from an empty bucket to a report.</summary>
 /// <remarks>
-/// Steps: (1) the bucket, (2) the objects that are read, (3) warm-up, (4) measurement, sampled every second,
+/// Steps: (1) the bucket, (2) the objects that are read, (3) connections and warm-up, (4) measurement, sampled every second,
 /// (5) clean-up of exactly what the run made.
 /// </remarks>
 internal sealed class BenchRun(BenchPlan plan, BenchProgress progress)
@@ -15,6 +15,9 @@ internal sealed class BenchRun(BenchPlan plan, BenchProgress progress)
 
     // How late a cancellation may be noticed.
     private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(100);
+
+    // A server finishes its side of a TLS handshake later than the client does.
+    private static readonly TimeSpan HandshakeRest = TimeSpan.FromMilliseconds(100);
 
     private volatile BenchPhase _phase = BenchPhase.WarmingUp;
     private long _begun;
@@ -31,16 +34,18 @@ internal sealed class BenchRun(BenchPlan plan, BenchProgress progress)
     {
         using var client = new S3Client(plan.Target);
         bool isBucketOurs = await EnsureBucketAsync(client, cancellationToken); // (1)
-        var payload = new BenchPayload(plan.Sizes.Largest);
+        var payload = new BenchPayload(plan.Sizes.Largest, plan.IsUnique ? plan.Prefix : null);
         BenchWorker[] workers = [.. Enumerable.Range(0, plan.Clients).Select(i => new BenchWorker(plan, payload, i))];
         try
         {
             Prepare(workers); // (2)
             if (plan is { Operations: { } count, IsPayloadSigned: true, Mix.Single: BenchOperation.Put })
             {
-                payload.PrepareHashes(count, plan.Sizes.Largest, plan.PartSize ?? plan.Sizes.Largest);
+                // A client that is faster than the others reaches object numbers beyond the count.
+                payload.PrepareHashes(plan.IsUnique ? 2L * count : count, plan.Sizes.Largest, plan.PartSize ?? plan.Sizes.Largest);
             }
 
+            Connect(workers, cancellationToken);
             return Measure(workers, cancellationToken); // (3), (4)
         }
         finally
@@ -92,6 +97,16 @@ internal sealed class BenchRun(BenchPlan plan, BenchProgress progress)
         if (workers.Select(worker => worker.FirstFailure).FirstOrDefault(f => f is not null) is { } failure)
         {
             throw new IOException($"Preparing the objects failed: {failure.Reason}");
+        }
+    }
+
+    private void Connect(BenchWorker[] workers, CancellationToken cancellationToken)
+    {
+        if (!plan.IsReconnecting)
+        {
+            Join(Start(workers, worker => worker.Connect()));
+            progress.Tell($"connected {workers.Length} clients");
+            cancellationToken.WaitHandle.WaitOne(HandshakeRest);
         }
     }
 

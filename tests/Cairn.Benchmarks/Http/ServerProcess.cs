@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using Cairn.Client.S3;
 using Cairn.SystemTests.Harness;
 
 namespace Cairn.Benchmarks.Http;
@@ -10,8 +11,9 @@ namespace Cairn.Benchmarks.Http;
 /// <remarks>Ownership: disposing ends the process and removes the drives it was given.</remarks>
 internal sealed class ServerProcess : IAsyncDisposable
 {
-    public const string AccessKey = "benchmark";
-    public const string SecretKey = "benchmark-secret";
+    // Garage accepts only keys of this form.
+    public const string AccessKey = "GK0123456789abcdef01234567";
+    public const string SecretKey = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
     public const int ClusterNodes = 4;
 
     // A node that misses something may wait for it for ever.
@@ -124,6 +126,16 @@ internal sealed class ServerProcess : IAsyncDisposable
 
     public static string PickFolder(string parent) => Path.Combine(
         parent, $"cairn-bench-{Text(Environment.ProcessId)}-{Path.GetRandomFileName()}");
+
+    /// <summary>The options for a client, which accepts the server's self-signed certificate.</summary>
+    public S3ClientOptions ClientOptions => new()
+    {
+        Endpoint = new Uri(Endpoint),
+        AccessKey = AccessKey,
+        SecretKey = SecretKey,
+        BypassesProxy = true,
+        AcceptsAnyCertificate = CertificatePath is not null,
+    };
 
     /// <summary>Resident memory in MiB: of the process, without the page cache.</summary>
     public double ReadResidentMiB() => ReadStatusMiB("VmRSS:");

@@ -7,7 +7,7 @@ using Cairn.SystemTests.Harness;
 
 namespace Cairn.Benchmarks.Minio;
 
-/// <summary>One node with four drives, or a cluster with one drive per node. Requests go to the first node.</summary>
+/// <summary>The nodes of one store in a comparison. Its workloads go to the first node.</summary>
 /// <remarks>Ownership: disposing ends the processes. The caller removes the folder.</remarks>
 internal sealed class ComparedStore(string program, StoreKind kind, Protection protection, string folder)
     : IAsyncDisposable
@@ -18,16 +18,22 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
     // Cairn quarantines a drive that stalls or crawls for up to ten minutes, and heals it afterward.
     private static readonly TimeSpan HealingTimeout = TimeSpan.FromMinutes(12);
 
-    // MinIO is compiled ahead of time and the prototype has little code, so they only need to fill their pools and caches.
+    // The other stores are compiled ahead of time and the prototype has little code, so they only fill their pools and caches.
     private const int ShortWarmUpSeconds = 2;
 
     private readonly List<ServerProcess> _nodes = [];
     private readonly ConcurrentQueue<string?> _log = new();
+    private (Uri Endpoint, ProcessStartInfo Command)[] _commands = [];
+    private string[] _drives = [];
     private TestCertificate? _certificate;
     private int _runs;
 
-    /// <summary>A command that runs each node, such as one that limits its memory.</summary>
-    public string[] Launcher { get; init; } = [];
+    public StoreKind Kind => kind;
+
+    /// <summary>Null for a store with an erasure code.</summary>
+    public IReplicatingStore? Replicating { get; private set; }
+
+    public IReadOnlyList<ServerProcess> Nodes => _nodes;
 
     public ServerProcess FirstNode => _nodes[0];
 
@@ -35,28 +41,56 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
 
     private bool HasTls => protection == Protection.Tls;
 
-    public async Task StartAsync(IPAddress host, int nodes)
+    public Task StartAsync(IPAddress host, StoreShape shape) =>
+        StartAsync([.. Enumerable.Repeat(new NodePlace(host, Launcher: []), shape.Nodes)], shape);
+
+    /// <summary>Starts one node in each place. Only Cairn and MinIO without TLS can have different hosts, or launchers.</summary>
+    public async Task StartAsync(IReadOnlyList<NodePlace> places, StoreShape shape)
     {
+        IPAddress host = places[0].Host;
         string certificates = Path.Combine(folder, "certs");
         Directory.CreateDirectory(certificates);
         _certificate = HasTls ? new TestCertificate(certificates, host) : null;
         string scheme = HasTls ? "https" : "http";
-        Uri[] endpoints = [.. Enumerable.Range(0, nodes).Select(_ => new Uri($"{scheme}://{host}:{ServerProcess.FindPort()}"))];
-        string[] drives = nodes == 1
+        Uri[] endpoints = [.. places.Select(place => new Uri($"{scheme}://{place.Host}:{ServerProcess.FindPort()}"))];
+        _drives = [.. Enumerable.Range(0, shape.Nodes).SelectMany(node => shape.ListDrives(folder, node))];
+        string[] drives = shape.Nodes == 1
             ? [Path.Combine(folder, "drive{1...4}")]
-            : [.. endpoints.Select((endpoint, node) => $"{scheme}://{endpoint.Authority}{folder}/drive{node + 1}")];
-        foreach (Uri endpoint in endpoints)
+            : [.. _drives.Select((path, drive) => $"{scheme}://{endpoints[drive / shape.DrivesPerNode].Authority}{path}")];
+        Replicating = kind switch
         {
-            ProcessStartInfo command = kind == StoreKind.Prototype
-                ? CreatePrototypeCommand(endpoint, endpoints)
-                : CreateCommand([.. ListOptions(endpoint, nodes, certificates), .. drives]);
-            _nodes.Add(ServerProcess.Launch(command, endpoint, _certificate?.CertificatePath, _log.Enqueue));
+            StoreKind.SeaweedFS => new SeaweedSetup(program, folder, host, shape),
+            StoreKind.Garage => new GarageSetup(program, folder, host, shape),
+            _ => null,
+        };
+        IEnumerable<ProcessStartInfo> commands = endpoints.Select((endpoint, node) => kind == StoreKind.Prototype
+            ? CreatePrototypeCommand(endpoint, endpoints)
+            : Replicating?.PrepareNode(node, endpoint)
+                ?? CreateCommand([.. places[node].Launcher, program, .. ListOptions(endpoint, shape.Nodes, certificates), .. drives]));
+        _commands = [.. endpoints.Zip(commands)];
+        await LaunchAsync();
+    }
+
+    /// <summary>Stops the nodes, changes all drives concurrently, and starts the nodes again.</summary>
+    public async Task ChangeDrivesAsync(Func<string, Task> change)
+    {
+        await WaitUntilHealthyAsync();
+        await Task.WhenAll(_nodes.Select(node => node.StopAsync()));
+        await DisposeAsync();
+        _nodes.Clear();
+        await Task.WhenAll(_drives.Select(drive => Task.Run(() => change(drive))));
+        SystemCommand.Run("sync", "--file-system", folder);
+        await LaunchAsync();
+    }
+
+    public async Task<Redundancy> ReadRedundancyAsync(StoreShape shape)
+    {
+        if (Replicating is not null)
+        {
+            return Redundancy.OfCopies(shape.Copies);
         }
 
-        foreach (ServerProcess node in kind == StoreKind.Prototype ? _nodes[..1] : _nodes)
-        {
-            await WaitUntilWritableAsync(node);
-        }
+        return await Redundancy.ReadCodeAsync(FirstNode.ClientOptions);
     }
 
     public bool CanRun(Workload row) => kind != StoreKind.Prototype || row.HasFloor;
@@ -68,93 +102,37 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
         await RunAsync(row, $"--duration {(kind == StoreKind.Cairn ? seconds : ShortWarmUpSeconds)}s --warmup 0s --verify");
     }
 
-    /// <summary>Returns the rate, and the CPU time of all nodes for each operation.</summary>
+    /// <summary>Returns the rate, and the CPU time of all nodes for each operation. Both exclude the initial handshakes.</summary>
     public async Task<Rate> MeasureAsync(Workload row)
     {
         await WaitUntilHealthyAsync();
+        string reuse = row.IsListing ? "" : " --reuse";
         double before = ReadCpuMicroseconds();
-        LoadReport report = await RunAsync(row, $"--operations {row.Operations} --duration 60m --reuse");
+        LoadReport report = await RunAsync(
+            row, $"--operations {row.Operations} --duration 60m{reuse}", onConnected: () => before = ReadCpuMicroseconds());
         if (report.Operations != row.Operations)
         {
             throw new InvalidOperationException($"{program} completed {report.Operations} of {row.Operations} operations of {row.Name}.");
         }
 
+        double listed = report.ListedPerSecond / report.OperationsPerSecond * report.Operations;
+        if (row.IsListing && Math.Abs(listed - (row.Operations * Workload.KeysPerPage)) > Workload.KeysPerPage / 2)
+        {
+            throw new InvalidOperationException($"{program} listed {listed:N0} keys in {row.Operations} pages.");
+        }
+
         return new Rate(report.OperationsPerSecond, (ReadCpuMicroseconds() - before) / row.Operations);
     }
 
-    public async ValueTask DisposeAsync()
+    /// <summary>While a drive is missing, Cairn writes 1+3 shards and heals them later, which would distort reads and writes.</summary>
+    public async Task WaitUntilHealthyAsync()
     {
-        foreach (ServerProcess node in _nodes)
+        // The stores that replicate do not change their redundancy.
+        if (Replicating is not null)
         {
-            await node.DisposeAsync();
-        }
-    }
-
-    private double ReadCpuMicroseconds() => _nodes.Sum(node => node.ReadProcessorTime().TotalMicroseconds);
-
-    private Task<LoadReport> RunAsync(Workload row, string length)
-    {
-        string operation = row.IsPut
-            ? $"put --prefix run{_runs++}/ --part-size {row.PartBytes ?? 0}"
-            : $"get --prefix {row.Name}/ --objects {row.ObjectsToRead}";
-
-        // Like the AWS CLI, the client signs payloads only where TLS does not protect them.
-        string signing = HasTls ? " --unsigned-payload" : "";
-        return LoadGenerator.RunAsync(_nodes[0], $"--op {operation} --size {row.SizeBytes} -c {row.Clients} --keep {length}{signing}");
-    }
-
-    private ProcessStartInfo CreatePrototypeCommand(Uri own, Uri[] all) =>
-        new(program, ["prototype", folder, $"{protection}", own.Authority, .. all.Select(node => node.Authority)]);
-
-    private List<string> ListOptions(Uri endpoint, int nodes, string certificates)
-    {
-        List<string> arguments = ["server", "--address", endpoint.Authority];
-        if (HasTls)
-        {
-            arguments.AddRange("--certs-dir", certificates);
+            return;
         }
 
-        if (kind == StoreKind.Cairn && nodes > 1)
-        {
-            arguments.AddRange("--node", endpoint.Authority);
-        }
-
-        return arguments;
-    }
-
-    private ProcessStartInfo CreateCommand(string[] arguments)
-    {
-        string[] command = [.. Launcher, program, .. arguments];
-        ProcessStartInfo start = new(command[0], command[1..]);
-        string prefix = kind == StoreKind.Minio ? "MINIO" : "CAIRN";
-        start.Environment[$"{prefix}_ROOT_USER"] = ServerProcess.AccessKey;
-        start.Environment[$"{prefix}_ROOT_PASSWORD"] = ServerProcess.SecretKey;
-        if (kind == StoreKind.Minio)
-        {
-            start.Environment["HOME"] = folder;
-            start.Environment["MINIO_UPDATE"] = "off";
-            start.Environment["MINIO_BROWSER"] = "off";
-
-            // This setting allows drives on the root file system.
-            start.Environment["MINIO_CI_CD"] = "1";
-        }
-        else
-        {
-            start.Environment["CAIRN_TABLES"] = "off";
-            start.Environment["CAIRN_CONSOLE_ADDRESS"] = "off";
-            start.Environment["CAIRN_CLUSTER_SECRET"] = "a secret of benchmarks";
-            if (protection == Protection.Private)
-            {
-                start.Environment["CAIRN_CLUSTER_PLAIN_SHARDS"] = "on";
-            }
-        }
-
-        return start;
-    }
-
-    // While a drive is missing, Cairn writes 1+3 shards and heals them later, which would distort both reads and writes.
-    private async Task WaitUntilHealthyAsync()
-    {
         using SocketsHttpHandler handler = new() { UseProxy = false };
         handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => _certificate!.Matches(shown);
         using HttpClient client = new(handler);
@@ -186,14 +164,116 @@ internal sealed class ComparedStore(string program, StoreKind kind, Protection p
         }
     }
 
-    private async Task WaitUntilWritableAsync(ServerProcess node)
+    public async ValueTask DisposeAsync()
+    {
+        foreach (ServerProcess node in _nodes)
+        {
+            await node.DisposeAsync();
+        }
+    }
+
+    private async Task LaunchAsync()
+    {
+        foreach ((Uri endpoint, ProcessStartInfo command) in _commands)
+        {
+            _nodes.Add(ServerProcess.Launch(command, endpoint, _certificate?.CertificatePath, _log.Enqueue));
+        }
+
+        if (Replicating is not null)
+        {
+            await RepeatUntilReadyAsync(() => Task.Run(Replicating.Configure));
+        }
+
+        foreach (ServerProcess node in kind is StoreKind.Prototype or StoreKind.SeaweedFS ? _nodes[..1] : _nodes)
+        {
+            // A run whose time ends before its only request does would count as a success.
+            const string Probe = "--op put --operations 1 -c 1 --prefix ready/ --keep --duration 5m";
+            await RepeatUntilReadyAsync(() => LoadGenerator.RunAsync(node, Probe));
+        }
+    }
+
+    private double ReadCpuMicroseconds() => _nodes.Sum(node => node.ReadProcessorTime().TotalMicroseconds);
+
+    private async Task<LoadReport> RunAsync(Workload row, string length, Action? onConnected = null)
+    {
+        string operation = row switch
+        {
+            { IsListing: true } => $"list --prefix {ObjectClones.Prefix} --reuse",
+            { IsPut: true } => $"put --prefix run{_runs++}/ --part-size {row.PartBytes ?? 0}",
+            _ => $"get --prefix {row.Name}/ --objects {row.ObjectsToRead}",
+        };
+
+        // Like the AWS CLI, the client signs payloads only where TLS does not protect them.
+        string signing = HasTls ? " --unsigned-payload" : "";
+        string connections = row.IsReconnecting ? " --reconnect" : "";
+        string content = kind == StoreKind.Garage ? " --unique" : "";
+        string arguments = $"--op {operation} --size {row.SizeBytes} -c {row.Clients} --keep {length}{signing}{connections}{content}";
+        try
+        {
+            return await LoadGenerator.RunAsync(_nodes[0], arguments, onConnected: onConnected);
+        }
+        catch (InvalidOperationException failure)
+        {
+            throw new InvalidOperationException($"{failure.Message}\n{program} logged:\n{string.Join('\n', _log.TakeLast(20))}", failure);
+        }
+    }
+
+    private ProcessStartInfo CreatePrototypeCommand(Uri own, Uri[] all) =>
+        new(program, ["prototype", folder, $"{protection}", own.Authority, .. all.Select(node => node.Authority)]);
+
+    private List<string> ListOptions(Uri endpoint, int nodes, string certificates)
+    {
+        List<string> arguments = ["server", "--address", endpoint.Authority];
+        if (HasTls)
+        {
+            arguments.AddRange("--certs-dir", certificates);
+        }
+
+        if (kind == StoreKind.Cairn && nodes > 1)
+        {
+            arguments.AddRange("--node", endpoint.Authority);
+        }
+
+        return arguments;
+    }
+
+    private ProcessStartInfo CreateCommand(string[] command)
+    {
+        ProcessStartInfo start = new(command[0], command[1..]);
+        string prefix = kind == StoreKind.Minio ? "MINIO" : "CAIRN";
+        start.Environment[$"{prefix}_ROOT_USER"] = ServerProcess.AccessKey;
+        start.Environment[$"{prefix}_ROOT_PASSWORD"] = ServerProcess.SecretKey;
+        if (kind == StoreKind.Minio)
+        {
+            start.Environment["HOME"] = folder;
+            start.Environment["MINIO_UPDATE"] = "off";
+            start.Environment["MINIO_BROWSER"] = "off";
+
+            // This setting allows drives on the root file system.
+            start.Environment["MINIO_CI_CD"] = "1";
+        }
+        else
+        {
+            start.Environment["CAIRN_TABLES"] = "off";
+            start.Environment["CAIRN_CONSOLE_ADDRESS"] = "off";
+            start.Environment["CAIRN_CLUSTER_SECRET"] = "a secret of benchmarks";
+            if (protection == Protection.Private)
+            {
+                start.Environment["CAIRN_CLUSTER_PLAIN_SHARDS"] = "on";
+            }
+        }
+
+        return start;
+    }
+
+    private async Task RepeatUntilReadyAsync(Func<Task> attempt)
     {
         long started = Stopwatch.GetTimestamp();
         while (true)
         {
             try
             {
-                await LoadGenerator.RunAsync(node, "--op put --operations 1 -c 1 --prefix ready/ --keep");
+                await attempt();
                 return;
             }
             catch (InvalidOperationException failure)
