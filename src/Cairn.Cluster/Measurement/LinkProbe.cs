@@ -145,6 +145,9 @@ internal sealed class LinkProbe(NodeLink link, TimeProvider time)
     private static Frame CreateRequest(int sizeBytes)
     {
         Frame frame = ClusterQuestions.CreateRequest(LinkTopics.Discard, sizeBytes);
+
+        // Without a flow, the data would go before all shards of clients.
+        frame.Flow = sizeBytes > 0 ? new FrameFlow() : null;
         IBufferWriter<byte> writer = frame;
 
         // A pooled buffer still holds the data of its previous user.

@@ -4,6 +4,7 @@ using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Memory;
 using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Cluster.RemoteDrives;
@@ -41,6 +42,7 @@ public sealed partial class RemoteDrive : ILinkedDrive
         _commits = new CommitGathering(SendCommitsAsync);
         _laneHash = BitConverter.ToUInt32(id.Value.ToByteArray());
         Id = id;
+        GrownWindows = new MemoryShare(ServedDrive.MaxBytes / 4, maxWaiting: 0, node.Time);
     }
 
     /// <summary>Raised after State has changed. The handler must return immediately.</summary>
@@ -58,6 +60,9 @@ public sealed partial class RemoteDrive : ILinkedDrive
     public TimeSpan RoundTrip => _node.Link.RoundTrip;
 
     internal RemoteNode Node => _node;
+
+    /// <summary>Limits how far the windows of all writers grow, because the drive refuses the chunks that pile up if it pauses.</summary>
+    internal MemoryShare GrownWindows { get; }
 
     /// <summary>All small calls to a drive share a lane, so they start in order.</summary>
     private LinkSession? CallSession => _node.Link.Session(LinkLane.Calls, _laneHash);

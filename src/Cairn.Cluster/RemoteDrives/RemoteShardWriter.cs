@@ -24,8 +24,11 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
     private readonly TransferWindow _window = new(
         new WindowLimits(handle.Options.WindowBytes, InitialWindowBytes, MaxWindowBytes),
         handle.Options.SpareMemory,
-        handle.Node.Time,
-        () => handle.Node.Link.RoundTrip);
+        handle.Drive.Node.Time,
+        () => handle.Drive.RoundTrip)
+    {
+        Receiver = handle.Drive.GrownWindows,
+    };
 
     private readonly FrameFlow _flow = new();
     private readonly Lock _gate = new();

@@ -16,7 +16,7 @@ internal sealed class ShardHandle(RemoteDrive drive, LinkSession session)
 
     public RemoteDriveOptions Options => drive.Node.Options;
 
-    public RemoteNode Node => drive.Node;
+    public RemoteDrive Drive => drive;
 
     /// <summary>The wire version of the session.</summary>
     public byte Version => session.Version;

@@ -7,7 +7,7 @@ namespace Cairn.Cluster.RemoteDrives;
 /// </remarks>
 internal sealed class StallDetector
 {
-    // With a check every 250 ms, a stall is known before a caller has found the drive late five times.
+    // With a check every 250 ms, a stall is reported within 750 ms, which is about when a caller has found it late five times.
     private static readonly TimeSpan StallTime = TimeSpan.FromMilliseconds(400);
 
     private readonly Lock _gate = new();

@@ -19,6 +19,11 @@ internal sealed class UploadRemover(StoreEngine engine)
     /// <summary>Removals under way at once: enough to share fsyncs, few enough not to crowd out requests.</summary>
     private const int AtOnce = 32;
 
+    /// <summary>Beyond this many uploads whose parts are dropped in the background, the requests wait for their own.</summary>
+    private const int MaxUnawaited = 8;
+
+    private int _unawaited;
+
     public static RegisterDraft Removal { get; } = new() { Slot = VersionId.Null, IsRemoval = true };
 
     /// <summary>Ends an upload that has become an object. What cannot be dropped now is dropped by the next start.</summary>
@@ -27,18 +32,38 @@ internal sealed class UploadRemover(StoreEngine engine)
     public async ValueTask EndAsync(HeldUpload upload, bool awaitsParts)
     {
         ObjectResult<RegisterValue> removed = await engine.Quorum.WriteAsync(upload.Register, Removal, CancellationToken.None);
-        if (removed.Error == ObjectError.None && awaitsParts)
+        if (removed.Error == ObjectError.None)
         {
-            await RemovePartsAsync(upload, CancellationToken.None);
-        }
-        else if (removed.Error == ObjectError.None)
-        {
-            StartRemovingParts(upload);
+            await RemovePartsAsync(upload, awaitsParts);
         }
     }
 
-    /// <summary>Drops the parts of an upload that has ended, in the background. What is left is dropped by the next start.</summary>
-    public void StartRemovingParts(HeldUpload upload) => engine.Background.Start(stopping => RemovePartsAsync(upload, stopping).AsTask());
+    /// <summary>Drops the parts of an upload that has ended. What cannot be dropped now is dropped by the next start.</summary>
+    /// <param name="upload">The upload.</param>
+    /// <param name="awaitsParts">If false, the work may continue in the background.</param>
+    public async ValueTask RemovePartsAsync(HeldUpload upload, bool awaitsParts)
+    {
+        if (Interlocked.Increment(ref _unawaited) > MaxUnawaited || awaitsParts || !engine.Background.Start(RunAsync))
+        {
+            Interlocked.Decrement(ref _unawaited);
+            await RemoveAsync(CancellationToken.None);
+        }
+
+        ValueTask<ObjectError> RemoveAsync(CancellationToken cancellationToken) =>
+            RemovePartsAsync(upload.Bucket, RegisterNames.UploadName(upload.Key, upload.UploadId), cancellationToken);
+
+        async Task RunAsync(CancellationToken stopping)
+        {
+            try
+            {
+                await RemoveAsync(stopping);
+            }
+            finally
+            {
+                Interlocked.Decrement(ref _unawaited);
+            }
+        }
+    }
 
     /// <param name="bucket">The bucket.</param>
     /// <param name="upload">The upload's name.</param>
@@ -55,9 +80,6 @@ internal sealed class UploadRemover(StoreEngine engine)
             ? error
             : await RemoveRangeAsync(RegisterSpace.Parts, bucket, default, cancellationToken);
     }
-
-    private ValueTask<ObjectError> RemovePartsAsync(HeldUpload upload, CancellationToken cancellationToken) =>
-        RemovePartsAsync(upload.Bucket, RegisterNames.UploadName(upload.Key, upload.UploadId), cancellationToken);
 
     // A prefix is the name of one upload, whose parts lie in its partition.
     private async ValueTask<ObjectError> RemoveRangeAsync(
@@ -81,7 +103,7 @@ internal sealed class UploadRemover(StoreEngine engine)
 
             foreach (RegisterRow[] some in rows.Value!.Rows.Chunk(AtOnce))
             {
-                ObjectError error = await RemoveAsync(space, bucket, some, cancellationToken);
+                ObjectError error = await RemoveRowsAsync(space, bucket, some, cancellationToken);
                 if (error != ObjectError.None)
                 {
                     return error;
@@ -97,7 +119,7 @@ internal sealed class UploadRemover(StoreEngine engine)
         }
     }
 
-    private async ValueTask<ObjectError> RemoveAsync(
+    private async ValueTask<ObjectError> RemoveRowsAsync(
         RegisterSpace space, BucketId bucket, RegisterRow[] rows, CancellationToken cancellationToken)
     {
         Task<ObjectResult<RegisterValue>>[] removals = new Task<ObjectResult<RegisterValue>>[rows.Length];

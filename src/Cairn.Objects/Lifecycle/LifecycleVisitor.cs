@@ -99,7 +99,7 @@ internal sealed class LifecycleVisitor(
             return found.Error == ObjectError.None ? 0 : found.Error;
         }
 
-        ObjectError aborted = await uploads.AbortAsync(bucket.Name, upload.Key, upload.UploadId, cancellationToken);
+        ObjectError aborted = await uploads.AbortAsync(bucket.Name, upload.Key, upload.UploadId, awaitsParts: true, cancellationToken);
         return aborted switch
         {
             ObjectError.None => 1,

@@ -57,8 +57,10 @@ internal sealed class PartWriter(
         }
 
         RegisterKey register = RegisterNames.OfPart(id, key, uploadId, partNumber);
+
+        // No shard is left behind. A drive that still lacked it at the completion would lose its shards of all parts.
         ObjectResult<StagedData> staged = await data.StageAsync(
-            register, upload.Value.Record.StorageClass, encryption?.SealOf(partNumber), body, cancellationToken);
+            register, upload.Value.Record.StorageClass, encryption?.SealOf(partNumber), body, mayInline: true, cancellationToken);
         if (staged.Error != ObjectError.None)
         {
             return staged.Error;

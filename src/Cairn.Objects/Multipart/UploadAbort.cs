@@ -16,7 +16,7 @@ internal sealed class UploadAbort(
     private const int MostAttempts = 8;
 
     public async ValueTask<ObjectError> AbortAsync(
-        BucketRef bucketRef, string key, string uploadId, CancellationToken cancellationToken)
+        BucketRef bucketRef, string key, string uploadId, bool awaitsParts, CancellationToken cancellationToken)
     {
         ObjectResult<BucketDescription> bucket = await buckets.FindAsync(bucketRef, cancellationToken);
         if (!bucket.IsOk)
@@ -38,7 +38,7 @@ internal sealed class UploadAbort(
                 : await WithdrawAsync(upload.Value);
             if (error == ObjectError.None)
             {
-                remover.StartRemovingParts(upload.Value);
+                await remover.RemovePartsAsync(upload.Value, awaitsParts);
                 return ObjectError.None;
             }
 

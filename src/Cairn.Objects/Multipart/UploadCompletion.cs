@@ -335,9 +335,7 @@ internal sealed class UploadCompletion(
         if (written.Error == ObjectError.None)
         {
             Check.Invariant(written.Value is not null);
-
-            // (6) Storage limits count parts too, so the writer's next part could be refused while these still exist.
-            await remover.EndAsync(upload, awaitsParts: request.Quota is not { AccountBytes: 0, KeyBytes: 0 });
+            await remover.EndAsync(upload, awaitsParts: request.Quota.CountsParts); // (6)
             return Descriptions.Receipt(written.Value, plan, bucket.ShowsVersions()); // (7)
         }
 

@@ -457,7 +457,12 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <summary>Deletes an upload and its parts. If it races with a completion, exactly one of them takes effect.</summary>
     public ValueTask<ObjectError> AbortUploadAsync(
         BucketRef bucket, string key, string uploadId, CancellationToken cancellationToken) =>
-        _abort.AbortAsync(bucket, key, uploadId, cancellationToken);
+        AbortUploadAsync(bucket, key, uploadId, quota: default, cancellationToken);
+
+    /// <summary>Does the same for a writer with quotas. If they count parts, the parts are gone when this returns.</summary>
+    public ValueTask<ObjectError> AbortUploadAsync(
+        BucketRef bucket, string key, string uploadId, WriteQuota quota, CancellationToken cancellationToken) =>
+        _abort.AbortAsync(bucket, key, uploadId, awaitsParts: quota.CountsParts, cancellationToken);
 
     /// <summary>Lists up to limit parts after a part number.</summary>
     public ValueTask<ObjectResult<PartPage>> ListPartsAsync(

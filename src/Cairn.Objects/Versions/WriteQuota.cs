@@ -7,4 +7,7 @@ namespace Cairn.Objects.Versions;
 public readonly record struct WriteQuota(long BucketBytes, long AccountBytes, long KeyBytes)
 {
     public bool IsSet => BucketBytes > 0 || AccountBytes > 0 || KeyBytes > 0;
+
+    /// <summary>The parts of uploads count too, so the writer's next part could be refused while those of an ended one exist.</summary>
+    internal bool CountsParts => AccountBytes > 0 || KeyBytes > 0;
 }

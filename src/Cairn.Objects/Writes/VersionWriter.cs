@@ -32,6 +32,8 @@ internal sealed class VersionWriter(
     QuotaGuard quotas,
     HybridClock clock)
 {
+    private readonly RefusedConditions _refused = new();
+
     public required ExtraParity Parity { get; init; }
 
     public async ValueTask<ObjectResult<PutReceipt>> PutAsync(
@@ -111,7 +113,9 @@ internal sealed class VersionWriter(
         BucketDescription bucket, RegisterKey register, PutRequest request, long? size, CancellationToken cancellationToken)
     {
         // A failed condition takes precedence over an exceeded quota.
-        bool isCheap = request.Condition is not null && !request.Quota.IsSet && data.IsCheaperThanRead(register, size);
+        bool isCheap = request is { Condition: not null, Quota.IsSet: false }
+            && data.IsCheaperThanRead(register, size)
+            && !_refused.IsRefusalLikely(register);
         ObjectError error = request.Origin is not null ? await origins.CheckPutAsync(bucket, request, cancellationToken)
             : request.Condition is null || isCheap ? ObjectError.None
             : (await writes.CheckAsync(bucket, request.Key, request.Condition, cancellationToken)).Error;
@@ -195,6 +199,7 @@ internal sealed class VersionWriter(
                 ? MutationDecision.Stop(error)
                 : MutationDecision.Accept(draft),
             CancellationToken.None);
+        _refused.Note(register, written.Error);
         Check.Invariant(written.Error != ObjectError.None || written.Value is not null);
         return new ObjectResult<RegisterValue>(written.Error, written.Value);
     }

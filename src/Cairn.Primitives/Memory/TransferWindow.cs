@@ -31,6 +31,9 @@ public sealed class TransferWindow(WindowLimits limits, MemoryShare? spare, Time
     private long? _windowBytes;
     private TimeSpan _quickest = TimeSpan.MaxValue;
 
+    /// <summary>What the receiver can take beyond the reserved bytes, for all transfers of this node together. Null is no limit.</summary>
+    public MemoryShare? Receiver { get; init; }
+
     /// <summary>Admits a step. Returns null if the caller must first wait for the end of an earlier one.</summary>
     public Admission? TryAdmit(int bytes)
     {
@@ -47,8 +50,10 @@ public sealed class TransferWindow(WindowLimits limits, MemoryShare? spare, Time
             {
                 _unleasedBytes += bytes;
             }
-            else if ((admission.Lease = spare?.TryReserve(bytes)) is null)
+            else if ((admission.Lease = spare?.TryReserve(bytes)) is null
+                || (Receiver is not null && (admission.ReceiverLease = Receiver.TryReserve(bytes)) is null))
             {
+                admission.Lease?.Dispose();
                 return null;
             }
 
@@ -78,9 +83,10 @@ public sealed class TransferWindow(WindowLimits limits, MemoryShare? spare, Time
         }
     }
 
-    private void Release(int bytes, MemoryLease? lease)
+    private void Release(int bytes, MemoryLease? lease, MemoryLease? receiverLease)
     {
         lease?.Dispose();
+        receiverLease?.Dispose();
         lock (_gate)
         {
             _unleasedBytes -= lease is null ? bytes : 0;
@@ -102,9 +108,11 @@ public sealed class TransferWindow(WindowLimits limits, MemoryShare? spare, Time
 
         internal MemoryLease? Lease { get; set; }
 
+        internal MemoryLease? ReceiverLease { get; set; }
+
         /// <summary>Reports that the step has succeeded, which measures the transfer.</summary>
         public void NoteArrival() => _window?.NoteArrival(_bytes, _arrivedBefore, _started);
 
-        public void Dispose() => Interlocked.Exchange(ref _window, null)?.Release(_bytes, Lease);
+        public void Dispose() => Interlocked.Exchange(ref _window, null)?.Release(_bytes, Lease, ReceiverLease);
     }
 }

@@ -11,10 +11,10 @@ internal static class AbortMultipartUpload
     public static async Task<S3Error?> HandleAsync(S3Call call)
     {
         string id = UploadAddress.IdOf(call);
-        ObjectError error = await call.Store.AbortUploadAsync(call.BucketRef, call.Key, id, call.Cancellation);
+        ObjectError error = await call.Store.AbortUploadAsync(call.BucketRef, call.Key, id, call.Quota, call.Cancellation);
         if (error == ObjectError.NoSuchUpload && await UnreadableKey.FindAsync(call, id) is { } key)
         {
-            error = await call.Store.AbortUploadAsync(call.BucketRef, key, id, call.Cancellation);
+            error = await call.Store.AbortUploadAsync(call.BucketRef, key, id, call.Quota, call.Cancellation);
         }
 
         if (error != ObjectError.None)

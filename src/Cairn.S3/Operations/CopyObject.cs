@@ -118,7 +118,9 @@ internal static class CopyObject
                 // The answer names the version, so no other may be copied.
                 SourceVersion = current.IsVersioned ? current.Version : source.Version,
                 ExpectedSourceETag = current.ETag,
-                FoundSource = opened,
+
+                // A bandwidth limit may have made the copy wait for minutes, during which the source's tags may have changed.
+                FoundSource = call.Throttle?.Bandwidth is null ? opened : null,
             };
             ObjectResult<PutReceipt> copied = await call.Store.CopyAsync(exact, call.Cancellation);
             if (copied.IsOk)

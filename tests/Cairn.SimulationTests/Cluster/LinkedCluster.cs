@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using Cairn.Objects;
+using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Store;
@@ -21,6 +22,8 @@ internal sealed class LinkedCluster
     public const int MiB = 1 << 20;
 
     public static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(3);
+
+    private static readonly CustomerKey ClientsKey = new(new byte[CustomerKey.Size]);
 
     private readonly Contents _contents = new();
 
@@ -80,19 +83,25 @@ internal sealed class LinkedCluster
     }
 
     /// <summary>With a pause, the body arrives in packets of 8 KiB at that interval.</summary>
-    public async Task<Content> PutAsync(string key, int size, WriteCondition? condition = null, TimeSpan pause = default)
+    public async Task<Content> PutAsync(
+        string key, int size, WriteCondition? condition = null, TimeSpan pause = default, bool isEncrypted = false)
     {
         Content content = _contents.Create(size);
-        PutRequest request = new() { Bucket = Bucket, Key = key, Condition = condition };
-        (await CallAsync(store => store.PutAsync(request, new PacedBody(World, content, pause), default))).Demand();
+        EncryptionRequest? encryption = isEncrypted ? new(EncryptionKind.SseC) { CustomerKey = ClientsKey } : null;
+        PutRequest request = new() { Bucket = Bucket, Key = key, Condition = condition, Encryption = encryption };
+        Assert.Equal(ObjectError.None, await TryPutAsync(request, content, pause));
         return content;
     }
+
+    public async Task<ObjectError> TryPutAsync(PutRequest request, Content content, TimeSpan pause = default) =>
+        (await CallAsync(store => store.PutAsync(request, new PacedBody(World, content, pause), default))).Error;
 
     /// <summary>Reads a range, or by default the whole object, and compares it with the content.</summary>
     public Task GetAsync(string key, Content content, int offset = 0, int? length = null) => Client.CallAsync(async store =>
     {
         ReadRange range = new(offset, length ?? content.Bytes.Length);
         await using ObjectReader reader = (await store.OpenAsync(Bucket, key, version: null, _ => new(range), default)).Demand();
+        Assert.Equal(ObjectError.None, reader.Description.Encryption?.Open(ClientsKey) ?? ObjectError.None);
         using MemoryStream received = new((int)range.Length);
         PipeWriter pipe = PipeWriter.Create(received, new StreamPipeWriterOptions(leaveOpen: true));
         Assert.True(await reader.CopyToAsync(pipe, range.Offset, range.Length, default));

@@ -73,6 +73,30 @@ public sealed class RoundTripTests
     });
 
     [Fact]
+    public void A_client_that_polls_a_lock_writes_to_the_drives_only_once() => Run(drivesPerNode: 1, seed: 1, async cluster =>
+    {
+        Content content = await cluster.PutAsync("lock", InlineBytes);
+        PutRequest request = new() { Bucket = Bucket, Key = "lock", Condition = new(MustNotExist: true, null) };
+        Assert.Equal(ObjectError.PreconditionFailed, await cluster.TryPutAsync(request, content));
+        await cluster.World.DelayAsync(TimeSpan.FromMinutes(2));
+        long writes = cluster.Cluster.Disks.Sum(disk => disk.WriteCount);
+        Assert.Equal(ObjectError.PreconditionFailed, await cluster.TryPutAsync(request, content));
+        Assert.Equal(writes, cluster.Cluster.Disks.Sum(disk => disk.WriteCount));
+    });
+
+    [Fact]
+    public void The_parts_of_ended_uploads_are_dropped_even_if_many_end_at_once() => Run(drivesPerNode: 1, seed: 1, async cluster =>
+    {
+        (string Id, Content[])[] uploads = await Task.WhenAll(Enumerable.Range(0, 12).Select(_ => cluster.UploadAsync("key", 3, 4 * KiB)));
+        Assert.Equal(12 * 3 * 4, CountShardFiles());
+        await Task.WhenAll(uploads.Select(upload => cluster.CallAsync(store => store.AbortUploadAsync(Bucket, "key", upload.Id, default))));
+        Assert.True(await cluster.Cluster.TryAwaitAsync(() => CountShardFiles() == 0, MaxWait));
+
+        int CountShardFiles() => cluster.Cluster.Disks.SelectMany(disk => disk.Names.Files())
+            .Count(file => file.Path.StartsWith("shards/", StringComparison.Ordinal));
+    });
+
+    [Fact]
     public void A_range_costs_the_network_no_more_than_the_record_of_its_parts() => Run(drivesPerNode: 1, seed: 1, async cluster =>
     {
         const int Parts = 300;

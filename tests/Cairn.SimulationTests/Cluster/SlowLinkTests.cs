@@ -22,10 +22,10 @@ public sealed class SlowLinkTests
         List<Content> contents = [];
         for (int key = 0; key < 2; key++)
         {
-            contents.Add(await cluster.PutAsync($"{key}", 2 * MiB));
+            contents.Add(await cluster.PutAsync($"{key}", MiB));
         }
 
-        cluster.Cluster.Network.Faults.Quality = Narrow with { BytesPerSecond = 200_000 };
+        cluster.Cluster.Network.Faults.Quality = Narrow with { BytesPerSecond = 250_000 };
         await Task.WhenAll(contents.Select(async (content, key) =>
         {
             await cluster.World.DelayAsync(TimeSpan.FromMilliseconds(150 * key));
@@ -59,13 +59,15 @@ public sealed class SlowLinkTests
         await Task.WhenAll(uploads);
     });
 
-    [Fact]
-    public void A_body_that_arrives_slowly_is_passed_on_in_short_batches() => Run(1, seed: 1, async cluster =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_body_that_arrives_slowly_is_passed_on_in_short_batches(bool isEncrypted) => Run(1, seed: 1, async cluster =>
     {
         const int Size = (3 * MiB) + 1;
         long before = cluster.Cluster.Network.DeliveredBytes;
-        Task<Content> upload = cluster.PutAsync("key", Size, pause: Trickle);
-        await cluster.World.DelayAsync(Trickle * 45);
+        Task<Content> upload = cluster.PutAsync("key", Size, pause: Trickle, isEncrypted: isEncrypted);
+        await cluster.World.DelayAsync(Trickle * 60);
         Assert.InRange(cluster.Cluster.Network.DeliveredBytes - before, 256 * KiB, 450 * KiB);
         await cluster.GetAsync("key", await upload);
     });
@@ -123,6 +125,14 @@ public sealed class SlowLinkTests
             cluster.Cluster.Nodes[2].Kill(losesPower: false);
             await cluster.GetAsync("key", content);
         });
+
+    [Fact]
+    public void A_part_waits_for_a_distant_node_because_its_completion_follows_at_once() => Run(1, seed: 1, async cluster =>
+    {
+        cluster.SetLastNodesLinks(Narrow);
+        await cluster.UploadAsync("key", parts: 1, MiB);
+        Assert.Equal(1, CountShards(cluster.Cluster.Nodes[^1]));
+    });
 
     [Fact]
     public void A_wide_code_waits_for_all_its_spare_shards() => Run(drivesPerNode: 4, seed: 1, async cluster =>

@@ -217,6 +217,7 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
     private ValueTask<DriveResult<AcceptReply>> AcceptAsync(int position) =>
         Partition.Drives[position].AcceptAsync(Proposal.RequestFor(position));
 
+    // The seal's deadline began before any promise was requested, so this accept is no later than an ordinary one may be.
     // Busy says that the drive has certainly not taken the value.
     private async ValueTask<DriveResult<AcceptReply>> AcceptLateAsync(int position, Task<DriveFault> seal) =>
         await seal == DriveFault.None && !GivenUp.Contains(position) ? await AcceptAsync(position) : DriveFault.Busy;

@@ -32,7 +32,8 @@ internal sealed class DataStore(StoreEngine engine)
         StageAsync(key, storageClass, seal, body, (MayInline: true, MayLeaveBehind: true), cancellationToken);
 
     /// <summary>
-    /// Stages a body. If <paramref name="mayInline"/> is false, even small data is written to the drives at once.
+    /// Stages a body, and leaves no slow node behind. If <paramref name="mayInline"/> is false, even small data is written to the
+    /// drives at once.
     /// </summary>
     public ValueTask<ObjectResult<StagedData>> StageAsync(
         RegisterKey key, string storageClass, PieceSeal? seal, IObjectBody body, bool mayInline, CancellationToken cancellationToken) =>

@@ -99,7 +99,9 @@ internal sealed class ObjectDataReader(
         {
             _begun = (offset, length, IsChecked);
             ReadSteps steps = StartSteps(first, first.Offset, cancellationToken);
-            HoldRound? hold = steps.HaveAllStarted ? null : StartHold();
+
+            // A plan can end at the second piece, before the range does.
+            HoldRound? hold = steps.HaveAllStarted && last.Index - first.Index <= 1 ? null : StartHold();
             if (!await steps.HaveArrivedAsync())
             {
                 // Shards that nobody held may have been dropped with their version, which is no damage.

@@ -45,6 +45,14 @@ public sealed class ClientGuardTests
     }
 
     [Fact]
+    public void Clients_on_a_slow_link_are_protected_before_much_work_is_done()
+    {
+        Bottleneck link = new(1, 40) { MaxWork = 0.5 };
+        link.Run(seconds: 15);
+        Assert.InRange(link.Run(seconds: 30).Clients, 0.65, 1);
+    }
+
+    [Fact]
     public void Work_that_a_scheduler_holds_at_its_share_is_not_slowed_again()
     {
         Bottleneck disk = new(1, 450) { MaxWork = 0.2 };

@@ -30,12 +30,17 @@ public sealed class TransferWindowTests
         using MemoryLease? taken = spare.TryReserve(3 * MiB);
         Assert.Equal(6, Transfer(spare, delayMs: 100, mibPerSecond: 1000, pingMs: 100));
         Assert.Equal(1, Transfer(spare: null, delayMs: 100, mibPerSecond: 1000, pingMs: 100));
+        Assert.Equal(3, Transfer(spare, delayMs: 100, mibPerSecond: 1000, pingMs: 100, receiver: new(2 * MiB, maxWaiting: 0, _time)));
+        Assert.Equal(3 * MiB, spare.UsedBytes);
     }
 
     /// <returns>The most steps that were in flight at once.</returns>
-    private int Transfer(MemoryShare? spare, double delayMs, int mibPerSecond, double pingMs)
+    private int Transfer(MemoryShare? spare, double delayMs, int mibPerSecond, double pingMs, MemoryShare? receiver = null)
     {
-        TransferWindow window = new(new(MiB, 2 * MiB, 32 * MiB), spare, _time, () => TimeSpan.FromMilliseconds(pingMs));
+        TransferWindow window = new(new(MiB, 2 * MiB, 32 * MiB), spare, _time, () => TimeSpan.FromMilliseconds(pingMs))
+        {
+            Receiver = receiver,
+        };
         Queue<(TransferWindow.Admission Admission, DateTimeOffset Due)> steps = [];
         DateTimeOffset linkFree = _time.GetUtcNow();
         int most = 0;
