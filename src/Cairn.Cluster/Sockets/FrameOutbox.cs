@@ -11,7 +11,7 @@ namespace Cairn.Cluster.Sockets;
 /// calls in flight, this takes a third of the CPU time of writing each frame immediately.
 /// Small frames in one write are sealed (encrypted) together as a bundle, once the peer is known to support bundles.
 /// This saves a fixed cost of about a microsecond per seal at both ends.
-/// Frames with a flow take turns behind all others, and their senders wait until it is their turn.
+/// Frames with a flow take turns behind all others, in a second queue of the same size. Their senders also wait in that queue.
 /// Invariants: frames are sealed in the order in which they are written. The queue exceeds its size limit by less than
 /// one frame. Senders that wait for space keep their order, because a receiver that reads ahead stalls on a frame that is overtaken.
 /// Concurrency: thread-safe. Only one write runs at a time.
@@ -37,6 +37,7 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
     private readonly List<Frame> _taken = [];
     private PooledBuffer<byte> _batch = BufferPool.Rent(BatchBytes / 8);
     private long _queuedBytes;
+    private long _turnBytes;
     private bool _isWriting;
     private bool _isEnded;
     private volatile bool _isBundling;
@@ -69,6 +70,11 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
 
                 waiter = HasSpaceFor(frame) ? null : AddWaiter(frame);
             }
+        }
+
+        if (waiter.Task.IsCompletedSuccessfully)
+        {
+            return await waiter.Task;
         }
 
         await using CancellationTokenRegistration registration = cancellationToken.Register(() => Abandon(waiter, cancellationToken));
@@ -135,6 +141,12 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
         if (frame.Flow is { } flow)
         {
             _turns.Add(waiter, waiter.Bytes, flow);
+            if (_turnBytes < maxQueuedBytes)
+            {
+                waiter.SetResult(true);
+            }
+
+            _turnBytes += waiter.Bytes;
         }
         else
         {
@@ -244,8 +256,10 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
 
             while (_queue.Count == 0 && _turns.TryPeek(out Waiter? turn) && (length == 0 || length + turn.Bytes + TagSize <= BatchBytes))
             {
-                if (_turns.Take().TrySetResult(true))
+                _turnBytes -= _turns.Take().Bytes;
+                if (!turn.Task.IsCanceled)
                 {
+                    turn.TrySetResult(true);
                     _taken.Add(turn.Frame);
                     length += turn.Bytes + TagSize;
                 }
@@ -384,8 +398,9 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
 
         public void Refuse()
         {
-            if (TrySetResult(false))
+            if (!Task.IsCanceled)
             {
+                TrySetResult(false);
                 frame.Dispose();
             }
         }

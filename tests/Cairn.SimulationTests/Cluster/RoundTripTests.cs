@@ -1,5 +1,4 @@
 using Cairn.Objects;
-using Cairn.Objects.Listing;
 using Cairn.Objects.Versions;
 using Cairn.Objects.Writes;
 using Cairn.TestSupport.Simulation.Network;

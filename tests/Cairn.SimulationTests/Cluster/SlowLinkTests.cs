@@ -1,5 +1,4 @@
 using Cairn.Objects.Engine.Quorum;
-using Cairn.TestSupport.Simulation;
 using Cairn.TestSupport.Simulation.Clusters;
 using Cairn.TestSupport.Simulation.Network;
 using Cairn.TestSupport.Simulation.Stores;

@@ -14,7 +14,7 @@ namespace Cairn.Objects.Engine.Commit;
 /// that accepts later gets its commit then. All of this happens even if the caller no longer waits. The commit of new
 /// data that lacks its spare shards is held back, so that the drives keep the previous value.
 /// A drive whose shard was left behind is one that responds late. Until the commit, the uncommitted entries record that it may lack
-/// the value: whoever else commits them reports it for healing.
+/// the value: any other node that commits them reports it for healing.
 /// </remarks>
 internal sealed class AcceptRound : DriveRound<AcceptReply>
 {

@@ -14,7 +14,10 @@ internal sealed class ShardCallRound(
     Func<int, ValueTask<DriveFault>> call,
     Action<int, DriveFault>? onLate = null) : DriveRound<bool>(partition, engine)
 {
-    // Drives that are equally fast finish within this time of each other, or within half of what the step has taken.
+    // On a saturated cluster, the last of equal drives can need this many times longer than the others. Leaving it behind
+    // would only add work.
+    private const int GraceFactor = 2;
+
     private static readonly TimeSpan MinGrace = TimeSpan.FromMilliseconds(10);
 
     private readonly TimeSpan _patience = engine.Options.ShardWritePatience;
@@ -69,9 +72,9 @@ internal sealed class ShardCallRound(
 
         if (_grace is null && !Outstanding.IsEmpty && IsSafe())
         {
-            TimeSpan half = _time.GetElapsedTime(_began) / 2;
+            TimeSpan grace = GraceFactor * _time.GetElapsedTime(_began);
             _grace = _time.CreateTimer(
-                static round => ((ShardCallRound)round!).EndGrace(), this, half > MinGrace ? half : MinGrace, Timeout.InfiniteTimeSpan);
+                static round => ((ShardCallRound)round!).EndGrace(), this, grace > MinGrace ? grace : MinGrace, Timeout.InfiniteTimeSpan);
         }
 
         return false;

@@ -58,8 +58,9 @@ public sealed class FullOutboxTests : IDisposable
         FrameFlow first = new(), second = new();
         Assert.True(await SendAsync(0, Token, first));
         await _stream.WaitForWriteAsync(Token);
-        Task<bool> canceled = SendAsync(9, cancellation.Token, new FrameFlow());
         Task<bool>[] sent = [SendAsync(2, Token, first), SendAsync(4, Token, first), SendAsync(3, Token, second), SendAsync(1, Token)];
+        Assert.Equal([true, false, false, true], sent.Select(sending => sending.IsCompleted));
+        Task<bool> canceled = SendAsync(9, cancellation.Token, new FrameFlow());
         Task<bool> last = SendAsync(5, Token, first);
         await cancellation.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => canceled);
