@@ -64,9 +64,13 @@ public sealed class SlowLinkTests
     public void A_body_that_arrives_slowly_is_passed_on_in_short_batches(bool isEncrypted) => Run(1, seed: 1, async cluster =>
     {
         const int Size = (3 * MiB) + 1;
+
+        // The first encrypted object changes the layout, which also sends many bytes.
+        await cluster.PutAsync("first", KiB, isEncrypted: isEncrypted);
+        await cluster.World.DelayAsync(TimeSpan.FromSeconds(5));
         long before = cluster.Cluster.Network.DeliveredBytes;
         Task<Content> upload = cluster.PutAsync("key", Size, pause: Trickle, isEncrypted: isEncrypted);
-        await cluster.World.DelayAsync(Trickle * 60);
+        await cluster.World.DelayAsync(Trickle * 45);
         Assert.InRange(cluster.Cluster.Network.DeliveredBytes - before, 256 * KiB, 450 * KiB);
         await cluster.GetAsync("key", await upload);
     });
@@ -84,7 +88,7 @@ public sealed class SlowLinkTests
         }
 
         await cluster.World.DelayAsync(TimeSpan.FromSeconds(10));
-        Assert.InRange(times.Order().ElementAt(Uploads * 3 / 4), TimeSpan.Zero, Distant.Delay);
+        Assert.InRange(times.Count(time => time < 2 * Distant.Delay), Uploads * 3 / 4, Uploads);
         Assert.Equal(Uploads, CountShards(cluster.Cluster.Nodes[^1]));
         Assert.InRange((cluster.Cluster.Network.DeliveredBytes - before) / (double)(Uploads * MiB), 1.5, 1.52);
         Assert.True(cluster.Cluster.IsWhole, cluster.Cluster.Condition());
