@@ -77,7 +77,7 @@ internal sealed class LinkProbe(NodeLink link, TimeProvider time)
 
     private async Task<long?> MeasureThroughputAsync(TimeSpan duration, TimeSpan maxCallTime, CancellationToken cancellationToken)
     {
-        Queue<Task<TimeSpan?>> calls = new();
+        Queue<(Task<TimeSpan?> Call, int InFlight)> calls = new();
         long started = time.GetTimestamp();
         long countedSince = started;
         long countedBytes = 0;
@@ -88,21 +88,23 @@ internal sealed class LinkProbe(NodeLink link, TimeProvider time)
         {
             while (!hasFailed && calls.Count < window && time.GetElapsedTime(started) < duration)
             {
-                calls.Enqueue(TimeCallAsync(lane++, cancellationToken));
+                calls.Enqueue((TimeCallAsync(lane++, cancellationToken), calls.Count + 1));
             }
 
-            if (!calls.TryDequeue(out Task<TimeSpan?>? call))
+            if (!calls.TryDequeue(out (Task<TimeSpan?> Call, int InFlight) oldest))
             {
                 break;
             }
 
-            if (await call is not { } elapsed)
+            if (await oldest.Call is not { } elapsed)
             {
                 hasFailed = true;
                 continue;
             }
 
-            window = Math.Clamp(elapsed <= maxCallTime ? window + 1 : window - 1, MinFrames, MaxFrames);
+            // All calls of a long queue are late. If each of them shrank the window further, the link would then be idle.
+            int next = elapsed <= maxCallTime ? window + 1 : (int)(oldest.InFlight * (maxCallTime / elapsed));
+            window = Math.Clamp(next, MinFrames, MaxFrames);
             if (time.GetElapsedTime(started) < duration / 2)
             {
                 countedSince = time.GetTimestamp();
