@@ -194,14 +194,16 @@ public sealed class CompletionTests(S3Server server)
         await raw.PutAsync($"/{bucket}/k", "there");
         RawUpload upload = await RawUpload.BeginAsync(raw, $"/{bucket}/k");
         await upload.PutAsync(1, "x"u8.ToArray());
+        Assert.Equal(204, (await raw.SendAsync(new RawRequest("DELETE", $"/{bucket}/k") { Query = $"uploadId={upload.Id}" })).Status);
         RawResponse refused;
+        int attempts = 0;
         do
         {
-            // Now and then the store is faster than no time at all; the upload stays, so it can be asked again.
-            refused = await upload.CompleteAsync(("If-None-Match", "*"));
-            Assert.Equal(("Error", "PreconditionFailed"), (refused.Xml.Name.LocalName, refused.Code));
+            // The store looks for an earlier completion, which now and then takes less than no time at all.
+            refused = await upload.CompleteAsync();
+            Assert.Equal(("Error", "NoSuchUpload"), (refused.Xml.Name.LocalName, refused.Code));
         }
-        while (refused.Status == 412);
+        while (refused.Status == 404 && ++attempts < 1000);
         Assert.Equal(200, refused.Status);
         Assert.Equal("there", (await raw.GetAsync($"/{bucket}/k")).Text);
     }
