@@ -4,7 +4,7 @@
 #   journeys   runs the page in Chromium against real nodes; needs the built server
 #   install    only downloads the packages
 #   notices    writes the licenses of the page's packages to eng/notices/console.txt
-# Needs npm and Node.js 24. Node.js 22 and 20.19 also work.
+# Needs npm and Node.js 26.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 . eng/prerequisites.sh

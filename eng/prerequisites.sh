@@ -32,13 +32,17 @@ ensure_packages() {
   ) >&2
 }
 
+ensure_node() {
+  if ! command -v npm >/dev/null || [ "$(node -p 'parseInt(process.versions.node)')" -lt 26 ]; then
+    echo "Node.js 26 or npm is missing; see https://nodejs.org/en/download" >&2
+    exit 3
+  fi
+}
+
 # Installs the locked npm packages of a folder, unless they are current: ensure_npm_packages FOLDER [ci | install]
 ensure_npm_packages() {
   local folder=$1 stamp=$1/node_modules/.installed-lock.json
-  if ! command -v npm >/dev/null; then
-    echo "Node.js and npm are missing; install Node.js 24 from https://nodejs.org/en/download" >&2
-    exit 3
-  fi
+  ensure_node
   if ! cmp -s "$folder/package-lock.json" "$stamp"; then
     npm "${2:-ci}" --prefix "$folder" --no-save --no-audit --no-fund --ignore-scripts --loglevel=error >&2
     cp "$folder/package-lock.json" "$stamp"

@@ -24,10 +24,13 @@ for commit; do
   fi
   mkdir -p "$source/$commit"
   git archive "$commit" | tar -x -C "$source/$commit"
+  # Today's SDK builds the release, which brings the runtime that it was written for. Newer warnings must not stop that build.
   # ContinuousIntegrationBuild stays off: it looks for a git repository.
+  cp global.json "$source/$commit/"
   short_lived env -u CI dotnet build "$source/$commit/src/Cairn.Server/Cairn.Server.csproj" -c Release --nologo -v quiet \
+    --use-current-runtime --self-contained -p:TreatWarningsAsErrors=false -p:MSBuildTreatWarningsAsErrors=false -clp:ErrorsOnly \
     -p:RunAnalyzers=false -p:EnforceCodeStyleInBuild=false -p:GenerateDocumentationFile=false -p:DebugType=none >&2
   rm -rf "$output.new"
-  cp -r "$source/$commit/artifacts/bin/Cairn.Server/release" "$output.new"
+  cp -r "$source/$commit/artifacts/bin/Cairn.Server/"release* "$output.new"
   mv "$output.new" "$output"
 done

@@ -23,7 +23,7 @@ jobs:
     # The scripts install Debian's packages. Tests mount drives and create networks, which needs privileges.
     # They also keep drives in /dev/shm, for which Docker's default of 64 MB is too small.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init --privileged --shm-size=8g
     steps:
       - uses: actions/checkout@v6

@@ -28,7 +28,7 @@ jobs:
             command: ./build.sh clients
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
-    container: node:24-bookworm
+    container: node:26-bookworm
     steps:
       - uses: actions/checkout@v6
         with:

@@ -40,7 +40,7 @@ jobs:
     # They also keep drives in /dev/shm, for which Docker's default of 64 MB is too small.
     # Their Docker engines keep images in /tmp, which therefore must not be an overlay itself.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init --privileged --shm-size=8g --volume /tmp
     steps:
       - uses: actions/checkout@v6
@@ -63,7 +63,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init --privileged --shm-size=8g
     steps:
       - uses: actions/checkout@v6
@@ -75,7 +75,7 @@ jobs:
   audit:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
-    container: node:24-bookworm
+    container: node:26-bookworm
     steps:
       - uses: actions/checkout@v6
         with:

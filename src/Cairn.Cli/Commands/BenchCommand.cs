@@ -40,7 +40,7 @@ internal static class BenchCommand
             {
                 foreach (string problem in problems)
                 {
-                    await Console.Error.WriteLineAsync($"cairn bench: {problem}");
+                    Console.Error.WriteLine($"cairn bench: {problem}");
                 }
 
                 return ExitCodes.Usage;

@@ -113,7 +113,7 @@ internal static class ProvisioningCommands
             failureCode = ExitCodes.Usage;
             if (!await provisioner.TryCheckAsync(planned, token))
             {
-                await Console.Error.WriteLineAsync(
+                Console.Error.WriteLine(
                     "cairn apply: the store could not check the file in advance, so it may still refuse a change.");
             }
 
@@ -125,7 +125,7 @@ internal static class ProvisioningCommands
         catch (Exception failure) when (failure is ProvisioningException or S3Exception)
         {
             Report("apply", failure);
-            await Console.Error.WriteLineAsync(changes is null
+            Console.Error.WriteLine(changes is null
                 ? "Nothing was changed."
                 : $"Completed {applied.Count} of {changes.Count} changes. "
                     + "Fix the problem and run the command again to apply the rest.");

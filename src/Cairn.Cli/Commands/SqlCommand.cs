@@ -5,6 +5,7 @@ using Cairn.Cli.Output;
 using Cairn.Cli.Sql;
 using Cairn.Client.S3;
 using Cairn.Client.Sql;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Cli.Commands;
 
@@ -83,7 +84,7 @@ internal sealed class SqlCommand
             Task<JsonElement> load = client.LoadAsync(table, query, file);
             using (ProgressLine progress = new(Console.Error, Console.IsErrorRedirected))
             {
-                for (int seconds = 1; await Task.WhenAny(load, Task.Delay(TimeSpan.FromSeconds(1))) != load; seconds++)
+                for (int seconds = 1; !await load.EndsWithinAsync(TimeSpan.FromSeconds(1), TimeProvider.System); seconds++)
                 {
                     progress.Show(file.CanSeek && file.Position < file.Length
                         ? $"Sent {ByteSize.Format(file.Position)} of {ByteSize.Format(file.Length)}"

@@ -20,7 +20,7 @@ internal sealed class DevCluster(DevPlan plan, TextWriter output)
             number => new DevNode(plan, number, secrets, TextWriter.Synchronized(output)))];
         string nodeCount = plan.Nodes == 1 ? "1 node" : $"{plan.Nodes} nodes";
         string driveCount = plan.DrivesPerNode == 1 ? "1 drive" : $"{plan.DrivesPerNode} drives";
-        await output.WriteLineAsync($"Starting {nodeCount} with {driveCount} each in {plan.Folder}; press Ctrl+C to stop");
+        output.WriteLine($"Starting {nodeCount} with {driveCount} each in {plan.Folder}; press Ctrl+C to stop");
         Task all = Task.WhenAll(nodes.Select(node => node.RunAsync(stop))); // (2), (4)
         try
         {
@@ -32,7 +32,7 @@ internal sealed class DevCluster(DevPlan plan, TextWriter output)
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            await output.WriteLineAsync("Stopped before all nodes were ready");
+            output.WriteLine("Stopped before all nodes were ready");
         }
 
         await all;

@@ -28,12 +28,12 @@ internal sealed class DevNode(DevPlan plan, int number, DevSecrets secrets, Text
             string end = await RunOnceAsync(stop);
             if (stop.IsCancellationRequested)
             {
-                await output.WriteLineAsync($"{Name} {end}");
+                output.WriteLine($"{Name} {end}");
                 return;
             }
 
             pause = Stopwatch.GetElapsedTime(began) > GoodRun ? Retries.First : pause;
-            await output.WriteLineAsync($"{Name} {end}; restarting it");
+            output.WriteLine($"{Name} {end}; restarting it");
             await Task.Delay(pause, CancellationToken.None);
             pause = Retries.Next(pause);
         }

@@ -58,7 +58,7 @@ internal sealed class MirrorWatch(BucketMirror mirror, ChangeFeed feed, TextWrit
             }
             catch (Exception failure) when (RemoteCall.IsServerFailure(failure) && !cancellationToken.IsCancellationRequested)
             {
-                await messages.WriteLineAsync(SafeText.Of($"cairn mirror: {failure.Message} Trying again."));
+                messages.WriteLine(SafeText.Of($"cairn mirror: {failure.Message} Trying again."));
                 await Task.Delay(RetryPause, cancellationToken);
             }
         }
@@ -99,7 +99,7 @@ internal sealed class MirrorWatch(BucketMirror mirror, ChangeFeed feed, TextWrit
             if (!_isFallbackReported)
             {
                 _isFallbackReported = true;
-                await messages.WriteLineAsync(
+                messages.WriteLine(
                     SafeText.Of($"cairn mirror: the source has no usable change log ({refused.Message}). Comparing every minute instead."));
             }
 

@@ -19,7 +19,7 @@ public static class SafeText
         {
             _ = rune.Value == '\\' ? safe.Append(@"\\")
                 : IsUnsafe(rune) ? safe.Append(CultureInfo.InvariantCulture, $@"\u{{{rune.Value:x}}}")
-                : safe.Append(rune.ToString());
+                : safe.Append(rune);
         }
 
         return safe.ToString();

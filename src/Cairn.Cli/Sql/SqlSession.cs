@@ -138,7 +138,7 @@ internal sealed class SqlSession(TablesClient client, string format)
             ? $"First {rows.Length} rows shown; use --format csv to get all rows"
             : $"{rows.Length} {(rows.Length == 1 ? "row" : "rows")}";
         string seconds = Stopwatch.GetElapsedTime(began).TotalSeconds.ToString("0.00", CultureInfo.InvariantCulture);
-        await Console.Error.WriteLineAsync($"{count}{(hidden > 0 ? $"; {hidden} more columns do not fit" : "")} ({seconds} s)");
+        Console.Error.WriteLine($"{count}{(hidden > 0 ? $"; {hidden} more columns do not fit" : "")} ({seconds} s)");
         if (page.TryGetProperty("warnings", out JsonElement warnings))
         {
             await WarnAsync(warnings.EnumerateArray().Select(warning => warning.ToString()));

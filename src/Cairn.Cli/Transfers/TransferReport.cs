@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Cairn.Cli.Output;
 using Cairn.Cli.Remote;
 using Cairn.Client.S3;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Cli.Transfers;
 
@@ -125,7 +126,8 @@ internal class TransferReport(string command, TextWriter output, TextWriter erro
     {
         bool showsBar = isTerminal && !IsQuiet && !HidesProgress;
         TimeSpan interval = TimeSpan.FromSeconds(isTerminal ? 0.2 : 1);
-        while (await Task.WhenAny(work, Task.Delay(interval)) != work)
+        Task ended = Task.WhenAny(work);
+        while (!await ended.EndsWithinAsync(interval, TimeProvider.System))
         {
             lock (_lock)
             {

@@ -25,7 +25,6 @@ export default defineConfig({
   plugins: [mockServer(), precompressed()],
   // The server puts the console's path before the addresses in the page. All other files find each other relatively.
   experimental: { renderBuiltUrl: (name, { hostType }) => (hostType === 'html' ? `/${name}` : { relative: true }) },
-  esbuild: { jsx: 'automatic' },
   build: {
     outDir: '../wwwroot',
     emptyOutDir: true,
@@ -33,6 +32,8 @@ export default defineConfig({
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     reportCompressedSize: false,
+    // Libraries mark their modules with "use client", which concerns only pages that a server renders.
+    rolldownOptions: { checks: { moduleLevelDirective: false } },
   },
   test: { environment: 'node', include: ['src/**/*.test.{ts,tsx}'] },
 });

@@ -11,15 +11,22 @@ internal readonly struct PackedValue(ReadOnlyMemory<byte> input)
 {
     public bool IsNil => input.IsEmpty || input.Span[0] == MessagePackCode.Nil;
 
-    public bool IsTrue => !IsNil && Reader.ReadBoolean();
+    public bool IsTrue => !IsNil && new MessagePackReader(input.Span).ReadBoolean();
 
-    public long Number => IsNil ? 0 : Reader.ReadInt64();
+    public long Number => IsNil ? 0 : new MessagePackReader(input.Span).ReadInt64();
 
     public int Number32 => checked((int)Number);
 
     /// <summary>The content of a binary value or a string, as a slice of the input.</summary>
-    public ReadOnlyMemory<byte> Bytes => IsNil ? default
-        : (Reader.NextMessagePackType == MessagePackType.String ? Reader.ReadStringSequence() : Reader.ReadBytes())!.Value.First;
+    public ReadOnlyMemory<byte> Bytes
+    {
+        get
+        {
+            using MessagePackReader reader = new(input.Span);
+            int length = IsNil ? 0 : reader.ReadBinHeader();
+            return input.Slice((int)reader.BytesConsumed, length);
+        }
+    }
 
     public string Text => Encoding.UTF8.GetString(Bytes.Span);
 
@@ -29,44 +36,27 @@ internal readonly struct PackedValue(ReadOnlyMemory<byte> input)
     public DateTimeOffset Time => input.Span is [MessagePackCode.Ext8, 12, 5, .. var time]
         ? DateTimeOffset.FromUnixTimeSeconds(BinaryPrimitives.ReadInt64BigEndian(time))
             .AddTicks(BinaryPrimitives.ReadInt32BigEndian(time[sizeof(long)..]) / TimeSpan.NanosecondsPerTick)
-        : Reader.ReadDateTime();
+        : new MessagePackReader(input.Span).ReadTimestamp();
 
     public PackedValue Next => new(Rest);
 
-    /// <summary>The input after this value. Nested values are counted without recursion, so no input can overflow the stack.</summary>
+    /// <summary>The input after this value. The library skips nested values without recursion, so no input overflows the stack.</summary>
     public ReadOnlyMemory<byte> Rest
     {
         get
         {
-            MessagePackReader reader = Reader;
-            for (long pending = 1; pending > 0; pending--)
-            {
-                switch (reader.NextMessagePackType)
-                {
-                    case MessagePackType.Array:
-                        pending += reader.ReadArrayHeader();
-                        break;
-                    case MessagePackType.Map:
-                        pending += 2L * reader.ReadMapHeader();
-                        break;
-                    default:
-                        reader.Skip();
-                        break;
-                }
-            }
-
-            return input[(int)reader.Consumed..];
+            using MessagePackReader reader = new(input.Span);
+            reader.Skip();
+            return input[(int)reader.BytesConsumed..];
         }
     }
 
-    private MessagePackReader Reader => new(input);
-
     public List<PackedValue> ToList()
     {
-        MessagePackReader reader = Reader;
+        using MessagePackReader reader = new(input.Span);
         int count = IsNil ? 0 : reader.ReadArrayHeader();
         List<PackedValue> items = [];
-        for (PackedValue item = new(input[(int)reader.Consumed..]); items.Count < count; item = item.Next)
+        for (PackedValue item = new(input[(int)reader.BytesConsumed..]); items.Count < count; item = item.Next)
         {
             items.Add(item);
         }
@@ -76,10 +66,10 @@ internal readonly struct PackedValue(ReadOnlyMemory<byte> input)
 
     public Dictionary<string, PackedValue> ToMap()
     {
-        MessagePackReader reader = Reader;
+        using MessagePackReader reader = new(input.Span);
         int count = IsNil ? 0 : reader.ReadMapHeader();
         Dictionary<string, PackedValue> map = [];
-        for (PackedValue key = new(input[(int)reader.Consumed..]); count > 0; count--)
+        for (PackedValue key = new(input[(int)reader.BytesConsumed..]); count > 0; count--)
         {
             PackedValue value = key.Next;
             map[key.Text] = value;

@@ -194,9 +194,10 @@ internal sealed class CodeMover(
     /// <summary>Waits for the work, and cancels it when this node's layout no longer allows it.</summary>
     private async ValueTask WatchAsync(Task running, StoreLayout begun, CancellationTokenSource work)
     {
+        Task ended = Task.WhenAny(running);
         while (!running.IsCompleted && AllowsWork(engine.Layout, begun))
         {
-            await Task.WhenAny(running, Task.Delay(options.Pause, _time));
+            await ended.EndsWithinAsync(options.Pause, _time);
         }
 
 #pragma warning disable CA1849 // CancelAsync uses the thread pool, which the simulator does not control.

@@ -132,9 +132,9 @@ internal sealed class GeneratorMatrix
 
     private static void Scale(Span<byte> row, byte factor)
     {
-        foreach (ref var cell in row)
+        for (int column = 0; column < row.Length; column++)
         {
-            cell = GaloisField.Multiply(cell, factor);
+            row[column] = GaloisField.Multiply(row[column], factor);
         }
     }
 

@@ -69,7 +69,7 @@ internal static class ClusterCommand
             }
             catch (Exception unusable) when (unusable is ArgumentException or CertificateException)
             {
-                await Console.Error.WriteLineAsync($"{Name}: {unusable.Message}");
+                Console.Error.WriteLine($"{Name}: {unusable.Message}");
                 return ExitCodes.Usage;
             }
 
@@ -126,7 +126,7 @@ internal static class ClusterCommand
         link.Start();
         if (!await link.WaitConnectedAsync(stop).AsTask().EndsWithinAsync(ConnectTimeout, TimeProvider.System))
         {
-            await Console.Error.WriteLineAsync($"{Name}: Cannot connect to the cluster port {link.Address}: {link.Problem}");
+            Console.Error.WriteLine($"{Name}: Cannot connect to the cluster port {link.Address}: {link.Problem}");
             return ExitCodes.Unavailable;
         }
 

@@ -53,28 +53,28 @@ internal static class RemoveMinioCommand
             DriveRoot[] roots = await Task.WhenAll(paths.Select(DriveRoot.ReadAsync));
             if (MinioRemoval.FindObstacle(roots, output, cancellationToken) is { } obstacle)
             {
-                await errors.WriteLineAsync($"cairn {Name}: {obstacle} Nothing was removed. See {ConversionSettings.Manual}.");
+                errors.WriteLine($"cairn {Name}: {obstacle} Nothing was removed. See {ConversionSettings.Manual}.");
                 return ExitCodes.Findings;
             }
 
             if (removes)
             {
                 MinioRemoval.Remove(roots, output, cancellationToken);
-                await output.WriteLineAsync("MinIO's files were removed. Keep starting the node with the same drives.");
+                output.WriteLine("MinIO's files were removed. Keep starting the node with the same drives.");
                 return ExitCodes.Success;
             }
 
             foreach (string folder in roots.SelectMany(MinioRemoval.ListFolders))
             {
-                await output.WriteLineAsync($"Would remove {folder}");
+                output.WriteLine($"Would remove {folder}");
             }
 
-            await output.WriteLineAsync("All checks passed. To remove MinIO's files permanently, add --yes.");
+            output.WriteLine("All checks passed. To remove MinIO's files permanently, add --yes.");
             return ExitCodes.Success;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            await errors.WriteLineAsync($"cairn {Name}: {SafeText.Of(failure.Message)}");
+            errors.WriteLine($"cairn {Name}: {SafeText.Of(failure.Message)}");
             return ExitCodes.Unavailable;
         }
     }

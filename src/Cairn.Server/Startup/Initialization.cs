@@ -39,7 +39,7 @@ internal sealed class Initialization(Declaration declaration, S3ClientOptions ow
         if (declaration?.ItemIds.Any() == true)
         {
             Initialization work = new(declaration, ownApi, parts);
-            parts.Serving.Admission = Task.WhenAny(work._initialized.Task, Task.Delay(MaxClientDelay, parts.Time));
+            parts.Serving.Admission = work._initialized.Task.EndsWithinAsync(MaxClientDelay, parts.Time).AsTask();
             startup.Add(new StartupState(Reason), stop => work.RunAsync(startup, stop));
         }
     }

@@ -1,3 +1,4 @@
+using Cairn.Primitives.Scheduling;
 using Cairn.Tables;
 using Cairn.Tables.Nodes;
 using Cairn.Tables.Service;
@@ -64,7 +65,7 @@ internal sealed class NodeHealth(TableService service)
             look = _look;
         }
 
-        await (look.IsCompleted ? look : Task.WhenAny(look, Task.Delay(AnswerTime)));
+        await Task.WhenAny(look).EndsWithinAsync(AnswerTime, TimeProvider.System);
         return _isReachable ? null : "unreachable";
     }
 

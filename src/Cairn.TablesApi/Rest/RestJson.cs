@@ -32,7 +32,7 @@ internal static class RestJson
             return $"The body is not valid JSON at {place}. Check its quotes and commas, and write line breaks as \\n.";
         }
 
-        string fields = string.Join(", ", Options.GetTypeInfo(typeof(T)).Properties.Select(property => property.Name));
+        string fields = string.Join(", ", Options.GetTypeInfo<T>().Properties.Select(property => property.Name));
         return failure.InnerException is JsonException syntax
             ? $"The body is not valid JSON at {place}: {syntax.Message.Split(" LineNumber:")[0]}"
             : $"{failure.Path} at {place} is not a field of this request, or its value has the wrong type. "

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using Cairn.Benchmarks.Http;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Benchmarks.Idle;
 
@@ -76,7 +77,7 @@ internal sealed class WatchedNode : IAsyncDisposable
 
     public async Task RunForAsync(TimeSpan duration)
     {
-        await Task.WhenAny(_process.WaitForExitAsync(), Task.Delay(duration));
+        await _process.WaitForExitAsync().EndsWithinAsync(duration, TimeProvider.System);
         if (_process.HasExited)
         {
             throw new InvalidOperationException("A node exited during the measurement.");

@@ -1,3 +1,5 @@
+using Cairn.Primitives.Scheduling;
+
 namespace Cairn.Benchmarks.Tables;
 
 /// <summary>A keyed table that is five times as large as the cache of its small node: an aggregation, and a long stream.</summary>
@@ -33,7 +35,7 @@ internal sealed class WideEvents(string folder, EventRows duck, int minutes)
         string sql = $"SELECT count(*), {string.Join(", ", columns.Select(name => $"max(hash(\"{name}\"))"))} FROM events";
         long began = TimeProvider.System.GetTimestamp(), largest = 0;
         Task<string[][]> query = node.QueryAsync(sql);
-        while (await Task.WhenAny(query, Task.Delay(TimeSpan.FromSeconds(1))) != query)
+        while (!await query.EndsWithinAsync(TimeSpan.FromSeconds(1), TimeProvider.System))
         {
             largest = Math.Max(largest, await TablesNode.CountCachedBytesAsync(Cache));
         }

@@ -73,8 +73,8 @@ public sealed class ShareTests(S3Server server) : IDisposable
             AdminPaths.Root + AdminPaths.Shares,
             new StringContent($$"""{"bucket":"{{bucket}}","key":"{{Key}}","version":null,"seconds":604800}"""));
         Assert.Equal(HttpStatusCode.Created, answer.StatusCode);
-        string url = System.Text.Json.JsonDocument.Parse(await answer.Content.ReadAsStringAsync(Cancellation))
-            .RootElement.GetProperty("url").GetString()!;
+        string url = System.Text.Json.JsonElement.Parse(await answer.Content.ReadAsStringAsync(Cancellation))
+            .GetProperty("url").GetString()!;
         using TestUser root = TestUser.Root(server);
         using AdminClient admin = await ConnectAsync(owner);
         ShareReport link = Assert.Single((await admin.ListSharesAsync(bucket, Key, Cancellation)).Shares);

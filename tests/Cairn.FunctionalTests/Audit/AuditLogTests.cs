@@ -260,7 +260,7 @@ public sealed class AuditLogTests(S3Server server) : IAsyncLifetime
         element.TryGetProperty(name, out JsonElement value) ? value.GetString() : null;
 
     private static JsonElement[] Parse(string text) =>
-        [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement)];
+        [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonElement.Parse(line))];
 
     private Task<RawResponse> GetAsync(string path) => SendAsync(new RawRequest("GET", path));
 

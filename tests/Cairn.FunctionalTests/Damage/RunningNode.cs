@@ -2,6 +2,7 @@ using Cairn.Client.Admin;
 using Cairn.Drives;
 using Cairn.Drives.Os;
 using Cairn.Objects.Formation;
+using Cairn.Primitives.Scheduling;
 using Cairn.Server.Composition;
 using Cairn.Server.Lifecycle;
 using Cairn.Server.Options;
@@ -54,7 +55,7 @@ internal sealed class RunningNode : IAsyncDisposable
         {
             RootCredential root = NodeProcess.ReadRoot(model!, transcript).Credential;
             Task<Node> start = Node.StartAsync(model! with { Tables = null }, root, transcript, stop.Token);
-            while (!mayWait && await Task.WhenAny(start, Task.Delay(100)) != start)
+            while (!mayWait && !await start.EndsWithinAsync(TimeSpan.FromMilliseconds(100), TimeProvider.System))
             {
                 if (transcript.Lines.Skip(earlier).Any(line => line.StartsWith("Waiting for", StringComparison.Ordinal)))
                 {

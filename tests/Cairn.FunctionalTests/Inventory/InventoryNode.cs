@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Cairn.Client.S3;
 using Cairn.FunctionalTests.Hosting;

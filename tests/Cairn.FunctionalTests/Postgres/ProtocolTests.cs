@@ -1,5 +1,6 @@
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Tables;
+using Cairn.Primitives.Scheduling;
 using Cairn.TablesApi.Postgres;
 using Cairn.TablesApi.Postgres.Sessions;
 using Xunit;
@@ -73,7 +74,7 @@ public sealed class ProtocolTests(S3Server server)
         async Task<string> CancelAsync(string sql, byte[] key)
         {
             Task<string> running = client.CallAsync(Query(sql));
-            while (await Task.WhenAny(running, Task.Delay(20)) != running)
+            while (!await running.EndsWithinAsync(TimeSpan.FromMilliseconds(20), TimeProvider.System))
             {
                 using WireClient other = await ConnectAsync(node);
                 Assert.Equal("closed", await other.CallAsync(Message("", 80877102, key)));

@@ -58,6 +58,6 @@ public sealed class LostReplicaTests
 
         using AdminClient admin = new(pair.Target.Options);
         await admin.StartHealAsync(new HealRequest { Verify = true }, Token);
-        await Waiting.UntilAsync(async () => (await admin.ListLostAsync("", Token)).Versions.Any() ? null : "The loss is not listed.");
+        await Waiting.UntilAsync(async () => (await admin.ListLostAsync("", Token)).Versions.Count > 0 ? null : "The loss is not listed.");
     }
 }

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Net.Http.Json;
 using Amazon.SecurityToken.Model;
 using Cairn.Client.Admin;
 using Cairn.FunctionalTests.Hosting;

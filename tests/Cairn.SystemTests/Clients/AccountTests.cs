@@ -15,7 +15,7 @@ public sealed class AccountTests(ClientNode node) : ClientSession(node)
         {
             string receipt = (await AdministerAsync("account", "add", name, "--json")).Output;
             await File.WriteAllTextAsync(Path.Combine(Scratch.Location, name + ".json"), receipt);
-            ids.Add(JsonDocument.Parse(receipt).RootElement.GetProperty("id").GetString()!);
+            ids.Add(JsonElement.Parse(receipt).GetProperty("id").GetString()!);
         }
 
         Dictionary<string, string> environment = new() { ["PYTHONWARNINGS"] = "ignore" };

@@ -1,5 +1,6 @@
 using Amazon.S3;
 using Amazon.S3.Model;
+using Cairn.Primitives.Scheduling;
 using Cairn.SystemTests.Harness;
 
 namespace Cairn.SystemTests.Crash;
@@ -50,7 +51,8 @@ internal sealed class CrashLoop(ProcessNode node, int seed, Func<Task> end)
         using var stop = new CancellationTokenSource();
         List<Task> work = [.. workers.Select(w => w.WorkAsync(client, stop.Token))];
         // The moment of the kill is what varies; a life in which every worker found a violation ends early.
-        await Task.WhenAny(Task.Delay(_random.Next(ShortestLifeMs, LongestLifeMs)), Task.WhenAll(work));
+        TimeSpan life = TimeSpan.FromMilliseconds(_random.Next(ShortestLifeMs, LongestLifeMs));
+        await Task.WhenAll(work).EndsWithinAsync(life, TimeProvider.System);
         await end();
         await stop.CancelAsync();
         await Task.WhenAll(work);

@@ -1,3 +1,4 @@
+using Cairn.Primitives.Scheduling;
 using Cairn.SystemTests.Harness;
 using k8s.Models;
 
@@ -129,7 +130,7 @@ internal sealed class StandInPod(V1Pod pod, string address, Func<LoggedProcess> 
                 return;
             }
 
-            await Task.WhenAny(exit, Task.Delay(TimeSpan.FromSeconds(probe.PeriodSeconds!.Value)));
+            await exit.EndsWithinAsync(TimeSpan.FromSeconds(probe.PeriodSeconds!.Value), TimeProvider.System);
         }
     }
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Cairn.Primitives.Scheduling;
 using Cairn.SystemTests.Faults;
 using Cairn.SystemTests.Harness;
 
@@ -51,7 +52,7 @@ public sealed class WideCodeLossTests
             {
                 await WriteAsync(survivor, turn % (Keys / 2));
                 await VerifyAsync(survivor, turn % Keys);
-                await Task.WhenAny(rebuilding, Task.Delay(LightLoadPause));
+                await rebuilding.EndsWithinAsync(LightLoadPause, TimeProvider.System);
             }
 
             await rebuilding;

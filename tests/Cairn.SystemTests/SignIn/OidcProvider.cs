@@ -53,7 +53,7 @@ internal sealed partial class OidcProvider : IAsyncDisposable
         }));
         string text = await answer.Content.ReadAsStringAsync();
         Assert.True(answer.IsSuccessStatusCode, text);
-        return JsonDocument.Parse(text).RootElement.GetProperty("id_token").GetString()!;
+        return JsonElement.Parse(text).GetProperty("id_token").GetString()!;
     }
 
     /// <summary>From now on connections are taken, and nothing is answered.</summary>

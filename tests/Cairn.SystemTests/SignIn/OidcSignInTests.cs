@@ -47,7 +47,7 @@ public sealed class OidcSignInTests : IAsyncLifetime
     internal async Task<TimeSpan> SignInAndFreezeProviderAsync()
     {
         ProgramResult carol = (await AskAsync(await _provider.SignInAsync("carol", "cairn"))).EnsureSuccess();
-        JsonElement keys = JsonDocument.Parse(carol.Output).RootElement.GetProperty("Credentials");
+        JsonElement keys = JsonElement.Parse(carol.Output).GetProperty("Credentials");
         ForeignProgram aws = Aws(new Dictionary<string, string>
         {
             ["AWS_ACCESS_KEY_ID"] = keys.GetProperty("AccessKeyId").GetString()!,

@@ -53,7 +53,7 @@ public sealed class DamagedDriveTests : IDisposable
     [InlineData("", false)]
     public async Task Replaced_drives_are_read_but_only_a_complete_heal_proves_a_deletion(string json, bool isComplete)
     {
-        byte[] tracker = json == "" ? [] : MessagePackSerializer.ConvertFromJson(json, cancellationToken: Token);
+        byte[] tracker = json == "" ? [] : MessagePackSerializer.ConvertFromJson(json);
         Array.ForEach(ThreeDrives, drive => File.WriteAllBytes(_sample.At($"{drive}/.minio.sys/buckets/.healing.bin"), tracker));
         SourceCatalog catalog = await _sample.Open().ReadCatalogAsync(Token);
 

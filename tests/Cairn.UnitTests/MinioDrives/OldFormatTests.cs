@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.IO.Hashing;
 using Cairn.Migration.Sources;
 using Cairn.MinioCiphers;
@@ -101,16 +100,9 @@ public sealed class OldFormatTests : IDisposable
         const string MetaPath = "d1/plain/copied/xl.meta";
         PackedValue current = new(File.ReadAllBytes(_sample.At(MetaPath)).AsMemory(8));
         byte[] block = [0x81, 0xA8, .. "Versions"u8, 0x91, .. new PackedValue(current.Bytes).Next.Next.Next.Next.Bytes.Span];
-        ArrayBufferWriter<byte> packed = new();
-        MessagePackWriter writer = new(packed);
-        writer.Write(block);
-        if (minorVersion == 2)
-        {
-            writer.Write((uint)XxHash64.HashToUInt64(block));
-        }
-
-        writer.Flush();
-        Write(MetaPath, [.. "XL2 "u8, 1, 0, minorVersion, 0, .. packed.WrittenSpan, .. current.Next.Rest.Span]);
+        byte[] checksum = minorVersion == 2 ? MessagePackSerializer.Serialize((uint)XxHash64.HashToUInt64(block)) : [];
+        byte[] packed = [.. MessagePackSerializer.Serialize(block), .. checksum];
+        Write(MetaPath, [.. "XL2 "u8, 1, 0, minorVersion, 0, .. packed, .. current.Next.Rest.Span]);
 
         Assert.Empty(await _sample.CompareAsync(_sample.Open("d1")));
         Assert.Equal(50, XlMeta.Parse((byte[])[.. "XL2 1   "u8, .. block]).Single().Parts.Single().StoredSize);

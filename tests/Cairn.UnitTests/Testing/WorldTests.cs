@@ -215,9 +215,7 @@ public sealed class WorldTests
                 await Task.Delay(TimeSpan.FromMilliseconds(1), time);
             }
 
-            await Task.WhenAny(
-                channel.Writer.WriteAsync(worker).AsTask(),
-                Task.Delay(TimeSpan.FromMilliseconds(5), time));
+            await channel.Writer.WriteAsync(worker).AsTask().EndsWithinAsync(TimeSpan.FromMilliseconds(5), time);
             int sum = 0;
             await world.Root.Work.RunAsync(() => sum = worker + round);
             if (channel.Reader.TryRead(out int other))

@@ -36,7 +36,7 @@ internal static class AdminAction
 
             foreach (string problem in problems)
             {
-                await Console.Error.WriteLineAsync($"cairn {name}: {problem}");
+                Console.Error.WriteLine($"cairn {name}: {problem}");
             }
 
             if (problems.Count > 0)
@@ -68,7 +68,7 @@ internal static class AdminAction
             }
             catch (Exception) when (signals.Token.IsCancellationRequested)
             {
-                await Console.Error.WriteLineAsync($"cairn {name}: interrupted");
+                Console.Error.WriteLine($"cairn {name}: interrupted");
                 return ExitCodes.Interrupted;
             }
         });
@@ -86,13 +86,13 @@ internal static class AdminAction
         }
         catch (Exception failure) when (failure is AdminException or HttpRequestException)
         {
-            await Console.Error.WriteLineAsync($"cairn {name}: {target.Endpoint}: {EndpointFailure.Describe(target, failure)}");
+            Console.Error.WriteLine($"cairn {name}: {target.Endpoint}: {EndpointFailure.Describe(target, failure)}");
             return failure is AdminException ? ExitCodes.Failure : ExitCodes.Unavailable;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             // A file that the command line names.
-            await Console.Error.WriteLineAsync($"cairn {name}: {failure.Message}");
+            Console.Error.WriteLine($"cairn {name}: {failure.Message}");
             return ExitCodes.Failure;
         }
     }

@@ -59,7 +59,7 @@ internal static class ChangesCommand
             FollowerReport taken = await client.FollowAsync(follower, followed, cancellationToken);
             if (taken.IsNew)
             {
-                await Console.Error.WriteLineAsync(
+                Console.Error.WriteLine(
                     $"{follower} is a new follower of the change log, so earlier changes are not printed. A follower also "
                     + "counts as new if the store dropped it after 7 days or because it fell too far behind.");
             }

@@ -46,7 +46,7 @@ internal static class DriveCommand
         {
             using var client = new AdminClient(endpoint);
             await client.ReplaceDriveAsync(parsed.GetValue(id)!, cancellationToken);
-            await Console.Out.WriteLineAsync("The drive is being rebuilt. 'cairn admin status' shows the progress.");
+            Console.Out.WriteLine("The drive is being rebuilt. 'cairn admin status' shows the progress.");
             return ExitCodes.Success;
         });
         return command;

@@ -51,7 +51,7 @@ internal static class HealCommand
             HealRequest request = RequestOf(parsed.GetValue(target), parsed.GetValue(verify));
             if (await TryStartAsync(client, request, cancellationToken) is not { } report)
             {
-                await Console.Error.WriteLineAsync(
+                Console.Error.WriteLine(
                     $"cairn admin heal: {endpoint.Endpoint} runs an older release that cannot start a check; "
                         + "set --endpoint to an upgraded node");
                 return ExitCodes.Unavailable;
@@ -59,7 +59,7 @@ internal static class HealCommand
 
             if (!report.IsNew)
             {
-                await Console.Error.WriteLineAsync($"A check is already running: {HealText.Describe(report)}");
+                Console.Error.WriteLine($"A check is already running: {HealText.Describe(report)}");
             }
 
             report = await FollowAsync(client, report, cancellationToken);

@@ -64,7 +64,7 @@ internal static class InventoryCommand
         {
             if (await client.FindMetadataStatusAsync(bucket, cancellationToken) is not { } status)
             {
-                await Console.Error.WriteLineAsync($"cairn admin inventory status: {bucket} does not exist or keeps no such tables");
+                Console.Error.WriteLine($"cairn admin inventory status: {bucket} does not exist or keeps no such tables");
                 return ExitCodes.Failure;
             }
 
@@ -100,7 +100,7 @@ internal static class InventoryCommand
             }
             catch (S3Exception refusal)
             {
-                await Console.Error.WriteLineAsync($"cairn admin inventory {name}: {SafeText.Of(refusal.Message)}");
+                Console.Error.WriteLine($"cairn admin inventory {name}: {SafeText.Of(refusal.Message)}");
                 return ExitCodes.Failure;
             }
         });

@@ -141,7 +141,7 @@ internal static class LayoutCommand
     {
         LayoutPlanReport plan = await client.PlanLayoutAsync(request, cancellationToken);
         LayoutText.Write(plan, Console.Error);
-        await Console.Error.WriteLineAsync();
+        Console.Error.WriteLine();
         if (!Confirm(plan, request))
         {
             return false;

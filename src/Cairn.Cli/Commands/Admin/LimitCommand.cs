@@ -79,7 +79,7 @@ internal static class LimitCommand
             LimitRequest request = readLimits(parsed) with { Account = parsed.GetValue(account), AccessKey = parsed.GetValue(key) };
             if ((request.Account is null) == (request.AccessKey is null))
             {
-                await Console.Error.WriteLineAsync($"cairn admin limit {command.Name}: specify either --account or --key");
+                Console.Error.WriteLine($"cairn admin limit {command.Name}: specify either --account or --key");
                 return ExitCodes.Usage;
             }
 

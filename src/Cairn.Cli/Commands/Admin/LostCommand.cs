@@ -93,7 +93,7 @@ internal static class LostCommand
             string[] chosen = parsed.GetValue(ids) ?? [];
             if (parsed.GetValue(all) == (chosen.Length > 0))
             {
-                await Console.Error.WriteLineAsync($"cairn admin lost {name}: specify either IDs or --all");
+                Console.Error.WriteLine($"cairn admin lost {name}: specify either IDs or --all");
                 return ExitCodes.Usage;
             }
 

@@ -38,12 +38,12 @@ internal sealed class NodeRestart(NodeAccess nodes, TimeSpan patience, TextWrite
 
         if (node == Host?.Name)
         {
-            await output.WriteLineAsync($"No other node is left to restart. A command in the container of {node} ends "
+            output.WriteLine($"No other node is left to restart. A command in the container of {node} ends "
                 + "with it, so check with 'cairn admin status' that the node comes back.");
         }
 
         RestartReceipt receipt = await nodes.At(endpoint).RestartAsync(cancellationToken); // (2)
-        await output.WriteLineAsync($"{node} is restarting");
+        output.WriteLine($"{node} is restarting");
         if (EndsWith(node) || await TryWaitAsync(IsBackAsync, cancellationToken)) // (3)
         {
             return null;

@@ -41,7 +41,7 @@ internal static class QuotaCommand
         {
             if (!ByteSize.TryParse(parsed.GetRequiredValue(size), out long bytes) || bytes <= 0)
             {
-                await Console.Error.WriteLineAsync("cairn admin quota set: SIZE: expected a size above 0, such as 500GiB");
+                Console.Error.WriteLine("cairn admin quota set: SIZE: expected a size above 0, such as 500GiB");
                 return ExitCodes.Usage;
             }
 

@@ -51,7 +51,7 @@ internal static class ReplicationCommand
             long limit = 0;
             if (parsed.GetValue(bandwidth) is { } text && !ByteSize.TryParse(text, out limit))
             {
-                await Console.Error.WriteLineAsync("cairn admin replication add: --bandwidth: expected a size such as 20MiB");
+                Console.Error.WriteLine("cairn admin replication add: --bandwidth: expected a size such as 20MiB");
                 return ExitCodes.Usage;
             }
 
@@ -92,7 +92,7 @@ internal static class ReplicationCommand
             }
             catch (S3Exception refusal)
             {
-                await Console.Error.WriteLineAsync($"cairn admin replication rules: {SafeText.Of(refusal.Message)}");
+                Console.Error.WriteLine($"cairn admin replication rules: {SafeText.Of(refusal.Message)}");
                 return ExitCodes.Failure;
             }
 

@@ -78,7 +78,7 @@ internal static class RestartCommand
         Console.WriteLine(report.WaitsFor.Count == 0 ? "The next node can be restarted." : SafeText.Of(string.Join(' ', report.WaitsFor)));
         foreach (string warning in RollingRestart.GetWarnings(report))
         {
-            await Console.Error.WriteLineAsync($"Warning: {SafeText.Of(warning)}");
+            Console.Error.WriteLine($"Warning: {SafeText.Of(warning)}");
         }
 
         return report.WaitsFor.Count == 0 ? ExitCodes.Success : ExitCodes.Findings;

@@ -24,13 +24,13 @@ internal sealed class RollingRestart(NodeAccess nodes, NodeRestart restart, Text
     {
         foreach (NodeStatus left in status.Nodes.Where(node => !HasDrives(node)))
         {
-            await output.WriteLineAsync($"Skipping {left.Name}, which no longer has drives in the store");
+            output.WriteLine($"Skipping {left.Name}, which no longer has drives in the store");
         }
 
         string[] unfit = [.. status.Nodes.Where(node => HasDrives(node) && !IsFit(node)).Select(node => $"{node.Name} is {node.State}")];
         if (unfit.Length > 0)
         {
-            await errors.WriteLineAsync($"{Name}: {string.Join(", ", unfit)}. Nothing was restarted; bring all nodes online first.");
+            errors.WriteLine($"{Name}: {string.Join(", ", unfit)}. Nothing was restarted; bring all nodes online first.");
             return ExitCodes.Findings;
         }
 
@@ -44,14 +44,14 @@ internal sealed class RollingRestart(NodeAccess nodes, NodeRestart restart, Text
         {
             if (!await WaitForTurnAsync(all, cancellationToken))
             {
-                await errors.WriteLineAsync(
+                errors.WriteLine(
                     $"{Name}: timed out; {Rest(all, turn)}. {SafeText.Of(_obstacle)} See cairn admin verdict.");
                 return ExitCodes.Findings;
             }
 
             if (await restart.RunAsync(all[turn].Name, all[turn].Endpoint, cancellationToken) is { } problem)
             {
-                await errors.WriteLineAsync($"{Name}: {problem} The rolling restart has stopped: {Rest(all, turn + 1)}.");
+                errors.WriteLine($"{Name}: {problem} The rolling restart has stopped: {Rest(all, turn + 1)}.");
                 return ExitCodes.Failure;
             }
 
@@ -60,10 +60,10 @@ internal sealed class RollingRestart(NodeAccess nodes, NodeRestart restart, Text
                 return ExitCodes.Success;
             }
 
-            await output.WriteLineAsync($"{all[turn].Name} is back ({turn + 1} of {all.Length})");
+            output.WriteLine($"{all[turn].Name} is back ({turn + 1} of {all.Length})");
         }
 
-        await output.WriteLineAsync(
+        output.WriteLine(
             await WaitForTurnAsync(all, cancellationToken) ? "All nodes were restarted and are healthy" : "All nodes were restarted");
         return ExitCodes.Success;
     }
@@ -83,7 +83,7 @@ internal sealed class RollingRestart(NodeAccess nodes, NodeRestart restart, Text
         RestartReport? report = await nodes.At(all[0].Endpoint).FindVerifiedRestartTurnAsync(cancellationToken);
         foreach (string warning in GetWarnings(report).Where(_warned.Add))
         {
-            await errors.WriteLineAsync($"Warning: {SafeText.Of(warning)}");
+            errors.WriteLine($"Warning: {SafeText.Of(warning)}");
         }
 
         if (report is not null)

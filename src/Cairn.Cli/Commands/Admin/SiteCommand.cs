@@ -145,7 +145,7 @@ internal static class SiteCommand
                 IReadOnlyList<string> chosen = parsed.GetValue(names) ?? [];
                 if (parsed.GetValue(all) == (chosen.Count > 0))
                 {
-                    await Console.Error.WriteLineAsync("cairn admin site keep: specify either names or --all");
+                    Console.Error.WriteLine("cairn admin site keep: specify either names or --all");
                     return ExitCodes.Usage;
                 }
 
@@ -157,7 +157,7 @@ internal static class SiteCommand
                 IReadOnlyList<string> kept = (await client.KeepSiteNamesAsync(chosen, token)).Names;
                 if (kept.Count == 0)
                 {
-                    await Console.Error.WriteLineAsync("cairn admin site keep: these names no longer clash");
+                    Console.Error.WriteLine("cairn admin site keep: these names no longer clash");
                     return ExitCodes.Failure;
                 }
 
@@ -205,7 +205,7 @@ internal static class SiteCommand
         {
             if (parsed.GetRequiredValue(path).Split('/', 2) is not [string bucket, { Length: > 0 } key])
             {
-                await Console.Error.WriteLineAsync($"cairn admin site {name}: BUCKET/KEY: expected a bucket, a slash and a key");
+                Console.Error.WriteLine($"cairn admin site {name}: BUCKET/KEY: expected a bucket, a slash and a key");
                 return ExitCodes.Usage;
             }
 

@@ -4,6 +4,7 @@ using Cairn.Backup.Format;
 using Cairn.Cli.Backup;
 using Cairn.Cli.Output;
 using Cairn.Cli.Remote;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Cli.Commands.Backup;
 
@@ -64,7 +65,7 @@ internal sealed class OpenBackup(string command, string place, IBackupFiles file
                 Task<string> summary = work(Open(bucket), progress);
                 using (ProgressLine line = new(Console.Error, Console.IsErrorRedirected))
                 {
-                    while (await Task.WhenAny(summary, Task.Delay(ProgressPeriod)) != summary)
+                    while (!await summary.EndsWithinAsync(ProgressPeriod, TimeProvider.System))
                     {
                         line.Show($"{bucket}: {progress.KeyCount} keys scanned; {progress.Describe()} so far");
                     }

@@ -73,7 +73,7 @@ internal static partial class TextFunctions
         bool isInWord = false;
         foreach (Rune letter in text.EnumerateRunes())
         {
-            result.Append((isInWord ? Rune.ToLowerInvariant(letter) : Rune.ToUpperInvariant(letter)).ToString());
+            result.Append(isInWord ? Rune.ToLowerInvariant(letter) : Rune.ToUpperInvariant(letter));
             isInWord = Rune.IsLetterOrDigit(letter);
         }
 

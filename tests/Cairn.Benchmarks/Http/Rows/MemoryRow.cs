@@ -1,3 +1,5 @@
+using Cairn.Primitives.Scheduling;
+
 namespace Cairn.Benchmarks.Http.Rows;
 
 /// <summary>Resident memory of the node: idle, and at the end of each kind of load.</summary>
@@ -42,7 +44,7 @@ internal sealed class MemoryRow : IHttpRow
         while (!load.IsCompleted)
         {
             peak = Math.Max(peak, cairn.ReadResidentMiB());
-            await Task.WhenAny(load, Task.Delay(TimeSpan.FromMilliseconds(200)));
+            await load.EndsWithinAsync(TimeSpan.FromMilliseconds(200), TimeProvider.System);
         }
 
         await load;

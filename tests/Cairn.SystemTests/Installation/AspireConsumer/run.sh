@@ -29,5 +29,5 @@ cd "$work/samples"
 for project in AspireConsumer Photos.Tests; do
   dotnet build $project --nologo -v quiet --packages "$work/packages" -p:CairnVersion=$version \
     -p:RestoreFallbackFolders="${NUGET_PACKAGES:-$HOME/.nuget/packages}"
-  env -i "${variables[@]}" $project/bin/Debug/net10.0/$project -noColor -xml "$work/$project.xml"
+  env -i "${variables[@]}" $project/bin/Debug/net11.0/$project -noColor -xml "$work/$project.xml"
 done

@@ -57,7 +57,7 @@ public sealed class AuditWriterTests
         string[] lines = destination.Text.Split('\n');
         Assert.Equal("first", lines[0]);
         Assert.Equal(4, lines.Count(found => found.StartsWith('x')));
-        Assert.Equal(3, JsonDocument.Parse(lines[^3]).RootElement.GetProperty("lostRecords").GetInt32());
+        Assert.Equal(3, JsonElement.Parse(lines[^3]).GetProperty("lostRecords").GetInt32());
         Assert.Equal("last", lines[^2]);
     }
 
@@ -83,7 +83,7 @@ public sealed class AuditWriterTests
 
         string[] lines = destination.Text.Split('\n');
         Assert.EndsWith("user", lines[^3], StringComparison.Ordinal);
-        Assert.Equal(4, JsonDocument.Parse(lines[^2]).RootElement.GetProperty("lostRecords").GetInt32());
+        Assert.Equal(4, JsonElement.Parse(lines[^2]).GetProperty("lostRecords").GetInt32());
     }
 
     private sealed class StubbornDestination : IAuditDestination

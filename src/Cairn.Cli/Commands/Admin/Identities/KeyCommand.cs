@@ -190,7 +190,7 @@ internal static class KeyCommand
             KeyReport[] keys = await client.ListKeysAsync(cancellationToken);
             if (keys.FirstOrDefault(known => known.AccessKey == parsed.GetValue(name)) is not { } key)
             {
-                await Console.Error.WriteLineAsync($"cairn admin key show: there is no access key {parsed.GetValue(name)}");
+                Console.Error.WriteLine($"cairn admin key show: there is no access key {parsed.GetValue(name)}");
                 return ExitCodes.Failure;
             }
 

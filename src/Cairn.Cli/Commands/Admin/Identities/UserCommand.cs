@@ -110,7 +110,7 @@ internal static class UserCommand
             UserReport[] users = await client.ListUsersAsync(cancellationToken);
             if (users.FirstOrDefault(known => known.Name == parsed.GetValue(name)) is not { } user)
             {
-                await Console.Error.WriteLineAsync($"cairn admin user show: there is no user {parsed.GetValue(name)}");
+                Console.Error.WriteLine($"cairn admin user show: there is no user {parsed.GetValue(name)}");
                 return ExitCodes.Failure;
             }
 

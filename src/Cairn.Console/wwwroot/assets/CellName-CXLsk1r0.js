@@ -1,1 +1,0 @@
-import{j as a}from"./index-CEHBmHza.js";const m="_name_1llcz_2",n={name:m};function o({children:s,isMain:e}){return e?a.jsx("strong",{className:n.name,children:s}):a.jsx("span",{className:n.name,children:s})}export{o as C};

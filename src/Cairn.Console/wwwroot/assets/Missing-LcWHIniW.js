@@ -1,1 +1,0 @@
-import{j as r,a5 as e,w as o,x as t}from"./index-CEHBmHza.js";function i({nodes:n,asOf:s}){return n.length===0?null:r.jsxs(e,{state:"warn",children:[r.jsxs("strong",{children:["No data from ",o(n)," as of ",t(s),"."]})," ",n.length===1?"The node is not responding or runs":"The nodes are not responding or run"," an older version."]})}export{i as M};

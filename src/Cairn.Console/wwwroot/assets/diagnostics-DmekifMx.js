@@ -1,4 +1,0 @@
-import{aR as l,aS as w,N as c,aQ as g}from"./index-CEHBmHza.js";async function*h(e){const t=e.getReader(),r=new TextDecoder;let a="";for(let s=await t.read();!s.done;s=await t.read()){const o=(a+r.decode(s.value,{stream:!0})).split(`
-
-`);a=o.pop();for(const i of o.map(n=>n.split(`
-`))){const n=f=>i.find(p=>p.startsWith(f))?.slice(f.length),d=n("data: ");d!==void 0&&(yield{name:n("event: ")??"message",data:d})}}}const u=(e,t)=>l(`audit${e}`,t),v=e=>l("settings",e),y=(e,t)=>g(`settings/${e}`,{value:t});async function S(e,t,r){try{for await(const{name:a,data:s}of h((await w(e,t)).body)){if(a==="end"){const{code:o,message:i,requestId:n}=JSON.parse(s);throw new c(200,o,i,n)}r(JSON.parse(s))}}catch(a){if(a instanceof c)throw a}throw new c(0,"NoAnswer","The connection was lost.")}export{u as a,y as c,S as f,v as r};

@@ -1,0 +1,1 @@
+function e(e,t){let n=new Map;for(let r of e){let e=n.get(t(r));e===void 0?n.set(t(r),[r]):e.push(r)}return n}export{e as t};

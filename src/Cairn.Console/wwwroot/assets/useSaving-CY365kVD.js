@@ -1,1 +1,0 @@
-import{r as a,F as c}from"./index-CEHBmHza.js";function v(){const[u,t]=a.useState(!1),[n,e]=a.useState(null);return{isBusy:u,error:n,save:async(o,r,s)=>{t(!0),e(null);try{return await o(),r!==void 0&&c(r,s===void 0?{}:{undo:s}),!0}catch(l){return e(l),!1}finally{t(!1)}}}}export{v as u};
