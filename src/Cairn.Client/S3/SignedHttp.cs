@@ -129,7 +129,7 @@ internal sealed class SignedHttp : IDisposable
             }
 
             // The framework's message only refers to the inner exception, which many callers do not show.
-            if (failure.InnerException is CertificateException rejection)
+            if (failure.GetBaseException() is CertificateException rejection)
             {
                 throw new HttpRequestException(HttpRequestError.SecureConnectionError, rejection.Message, rejection);
             }

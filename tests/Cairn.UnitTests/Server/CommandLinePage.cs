@@ -159,7 +159,7 @@ internal sealed class CommandLinePage
         string text = string.Join('\n', output.ToString().Split('\n').Select(line => line.TrimEnd())).Trim();
 
         // The parser names the program after the running executable, which is a test here.
-        return text.Replace(RootCommand.ExecutableName, "cairn", StringComparison.Ordinal).Split("\n\n");
+        return text.Replace($"Usage:\n  {RootCommand.ExecutableName}", "Usage:\n  cairn", StringComparison.Ordinal).Split("\n\n");
     }
 
     private static bool IsOptionList(string paragraph) => paragraph.StartsWith("Options:\n", StringComparison.Ordinal);

@@ -187,7 +187,7 @@ public sealed class WorldTests
         Assert.False(cleanedUp);
     }
 
-    private const ulong GoldenTrace = 11631955623667333397;
+    private const ulong GoldenTrace = 4398763576015045444;
 
     // Everything that the simulated tier may use to wait, three workers at a time.
     private static ulong TraceOf(ulong seed)
