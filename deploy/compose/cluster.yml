@@ -27,7 +27,7 @@ x-node: &node
     interval: 30s
     timeout: 10s
     start_period: 2m
-  # The node sizes its caches, buffers and SQL workers from this limit. It needs at least 512m: docs/deploy/memory.md.
+  # The node sizes its caches, buffers and SQL workers from this limit. It needs at least 512m: docs/deploy/sizing.md.
   mem_limit: ${CAIRN_MEMORY_LIMIT:-2g}
   # When an administrator restarts a node, it exits and relies on Docker to start it again.
   restart: always

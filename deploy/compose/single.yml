@@ -32,7 +32,7 @@ services:
       - data4:/data4
       - state:/var/lib/cairn
       - cache:/tmp
-    # The node sizes its caches, buffers and SQL workers from this limit. It needs at least 512m: docs/deploy/memory.md.
+    # The node sizes its caches, buffers and SQL workers from this limit. It needs at least 512m: docs/deploy/sizing.md.
     mem_limit: ${CAIRN_MEMORY_LIMIT:-4g}
     restart: always
     stop_grace_period: 60s

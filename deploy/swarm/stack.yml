@@ -30,7 +30,7 @@ x-deploy: &deploy
   restart_policy:
     condition: any
     delay: 1s
-  # The node sizes its caches and buffers from this limit: docs/deploy/memory.md.
+  # The node sizes its caches and buffers from this limit: docs/deploy/sizing.md.
   resources:
     limits:
       memory: ${CAIRN_MEMORY_LIMIT:-2g}

@@ -20,7 +20,7 @@ x-tables: &tables
   cap_drop: [ALL]
   deploy:
     endpoint_mode: dnsrr
-    # The node sizes its caches, buffers and SQL workers from this limit. It needs at least 512m: docs/deploy/memory.md.
+    # The node sizes its caches, buffers and SQL workers from this limit. It needs at least 512m: docs/deploy/sizing.md.
     resources:
       limits:
         memory: ${TABLES_MEMORY_LIMIT:-2g}

@@ -54,7 +54,7 @@ zoneLabel: ""
 # another one is down.
 updateStrategy: OnDelete
 
-# Each node sizes its caches, buffers and SQL workers from the memory limit: see docs/deploy/memory.md. It needs at least 512Mi,
+# Each node sizes its caches, buffers and SQL workers from the memory limit: see docs/deploy/sizing.md. It needs at least 512Mi,
 # or 256Mi without tables. Kubernetes requests as much as the limit, which is right, because the node plans to use all of it.
 resources:
   requests:

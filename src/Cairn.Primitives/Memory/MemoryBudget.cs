@@ -6,7 +6,7 @@ namespace Cairn.Primitives.Memory;
 /// <remarks>
 /// Purpose: a node must fit its limit, so every cache takes its size from here and every request reserves its buffers here.
 /// The shares are fixed: a query cannot starve uploads, and large transfers cannot starve small requests.
-/// See: docs/deploy/memory.md.
+/// See: docs/deploy/sizing.md.
 /// </remarks>
 public sealed class MemoryBudget
 {

@@ -9,7 +9,7 @@ namespace Cairn.Primitives.Resources;
 /// the one that is least likely to be missed.
 /// Invariant: this class never closes a connection during an authenticated request.
 /// Concurrency: any thread. Requests take no lock here; instead, a new connection at the limit searches all slots.
-/// See: docs/deploy/resources.md.
+/// See: docs/deploy/sizing.md.
 /// </remarks>
 /// <param name="getCapacity">Returns the current limit, given the number of open connections. It is called under a lock.</param>
 /// <param name="time">Orders the connections by age.</param>

@@ -3,7 +3,7 @@ namespace Cairn.Primitives.Resources;
 /// <summary>Divides the file descriptors of a process among connections, transfers and drives.</summary>
 /// <remarks>
 /// Purpose: a process without a free descriptor cannot open a shard, load code or start a thread, so it must never use them all.
-/// See: docs/deploy/resources.md.
+/// See: docs/deploy/sizing.md.
 /// </remarks>
 /// <param name="Limit">The process's limit on open files.</param>
 public readonly record struct DescriptorBudget(int Limit)

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace Cairn.Server.Composition;
 
 /// <summary>Derives the connection limit of a process from its descriptors and its memory, and disconnects stalled clients.</summary>
-/// <remarks>See: docs/deploy/resources.md.</remarks>
+/// <remarks>See: docs/deploy/sizing.md.</remarks>
 internal sealed class ProcessLimits : IDisposable
 {
     /// <summary>Enough for an operator and for health checks, however many files the drives keep open.</summary>
