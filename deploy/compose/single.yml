@@ -10,7 +10,7 @@ services:
     environment:
       CAIRN_ROOT_USER: ${CAIRN_ROOT_USER:-}
       CAIRN_ROOT_PASSWORD: ${CAIRN_ROOT_PASSWORD:-}
-      # The keys of users keep working if you change the root password: docs/deploy/container-state.md.
+      # The keys of users keep working if you change the root password: docs/deploy/containers.md.
       CAIRN_SPARE_KEY: "on"
       CAIRN_MASTER_KEY: ${CAIRN_MASTER_KEY:-}
       # If this is unset, the key is derived from the root password, and "cairn tables key" prints it.

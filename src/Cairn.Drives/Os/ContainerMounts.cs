@@ -6,7 +6,7 @@ namespace Cairn.Drives.Os;
 /// <remarks>
 /// Method: engines do not report the kind of a volume to the container, but its path on the host reveals it.
 /// Failure: a volume whose path follows no known pattern is taken to be persistent.
-/// See: docs/deploy/container-state.md.
+/// See: docs/deploy/containers.md.
 /// </remarks>
 /// <param name="all">The mounts, the earliest first.</param>
 public sealed partial class ContainerMounts(IReadOnlyList<Mount> all)

@@ -1,6 +1,6 @@
 namespace Cairn.SystemTests.Containers;
 
-/// <summary>Follows docs/deploy/container-state.md under a real engine.</summary>
+/// <summary>Follows docs/deploy/containers.md under a real engine.</summary>
 [Trait("suite", "release")]
 [Collection(ContainersGroup.Name)]
 public sealed class ContainerStateTests(ContainerImages images)
