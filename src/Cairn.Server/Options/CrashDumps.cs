@@ -1,7 +1,7 @@
 namespace Cairn.Server.Options;
 
 /// <summary>Reads the runtime's own settings for crash dumps, so that they also apply to SQL workers.</summary>
-/// <remarks>See: docs/operate/crash-dumps.md.</remarks>
+/// <remarks>See: docs/operate/troubleshooting.md.</remarks>
 internal static class CrashDumps
 {
     private const string DefaultPath = "/tmp/coredump";

@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.SystemTests.Crash;
 
-/// <summary>A crash in native code leaves a dump if the settings of docs/operate/crash-dumps.md ask for one.</summary>
+/// <summary>A crash in native code leaves a dump if the settings of docs/operate/troubleshooting.md ask for one.</summary>
 [Trait("suite", "system")]
 public sealed class CrashDumpTests : IDisposable
 {
