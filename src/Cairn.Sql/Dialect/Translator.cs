@@ -14,7 +14,7 @@ namespace Cairn.Sql.Dialect;
 /// An expression without a rule is refused if PostgreSQL has it, and otherwise keeps DuckDB's meaning.
 /// Invariant: the statement has passed the safety check, and the printed SQL must pass it again with no further
 /// sources.
-/// See: docs/design/translator.md.
+/// See: docs/design/sql.md.
 /// </remarks>
 internal static class Translator
 {

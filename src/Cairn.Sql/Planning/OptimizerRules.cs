@@ -3,7 +3,7 @@ using Cairn.Tables.Engine;
 namespace Cairn.Sql.Planning;
 
 /// <summary>Decides which optimizers of DuckDB a statement must run without.</summary>
-/// <remarks>See: docs/design/optimizer.md, which shows the wrong result behind each rule.</remarks>
+/// <remarks>See: docs/design/sql.md, which shows the wrong result behind each rule.</remarks>
 internal static class OptimizerRules
 {
     /// <summary>These gain little, and go wrong in too many ways for a rule.</summary>

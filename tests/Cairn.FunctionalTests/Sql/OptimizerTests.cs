@@ -17,7 +17,7 @@ public sealed class OptimizerTests(SqlTables tables) : IClassFixture<SqlTables>
     {
         using DuckDBConnection connection = new("DataSource=:memory:;threads=1");
         connection.Open();
-        Assert.True(connection.ServerVersion == "v1.5.6", "Follow docs/design/optimizer.md, then change this version.");
+        Assert.True(connection.ServerVersion == "v1.5.6", "Follow docs/design/sql.md, then change this version.");
     }
 
     [Theory]
