@@ -12,7 +12,7 @@ namespace Cairn.Objects.Healing;
 /// A pass is enough only if it has listed a read quorum of each of the drive's partitions, because every chosen value
 /// is on at least one drive of such a quorum. Other nodes may still have been unknown when the pass began.
 /// Restart: the next pass starts at the drive's checkpoint, and compares only the listings of what is done.
-/// See: docs/design/rebuild.md.
+/// See: docs/design/background-work.md.
 /// </remarks>
 /// <param name="engine">The store.</param>
 /// <param name="job">The job that reports the registers that fail.</param>
