@@ -15,7 +15,7 @@ A project, such as Cairn.UnitTests or console, stands for its tests of every sui
 A CLASS is the name of a test class, such as LocalDriveSetTests, or a pattern, such as "*Backup*Tests".
 Only the projects that it needs are built, without analyzers.
   --continue  Runs only the classes that have not yet passed with the present sources.
-  --status    Shows what has passed with the present sources, and fails unless everything has.
+  --status    Shows what has passed with the present sources, and fails unless everything has, with nothing skipped.
               If you name a part, it lists the classes too.
   --list      Prints the names of the parts.
   --long      Adds soak to a project; alone it is the same as all.
@@ -105,6 +105,7 @@ if [ "$action" = --list ]; then
   list_selected_parts | cut -d' ' -f1
   exit
 elif [ "$action" = --status ]; then
+  find_page_readers
   echo "Results for $(git describe --always --dirty=' with uncommitted changes' 2>/dev/null || echo 'these sources'):"
   while read -r part _; do
     print_status "$part" "$(is_named "$part" && echo true)"
@@ -163,7 +164,7 @@ prepare_suite() {
     system) prepare 'build the previous release' eng/release.sh previous ;;
     release) prepare 'build the old releases' eng/release.sh ;;
     sim)
-      export CAIRN_SIM_SEED=${CAIRN_SIM_SEED:-$((RANDOM << 15 | RANDOM))}
+      export CAIRN_SIM_SEED=$sim_seed
       echo "To repeat these seeds, run: CAIRN_SIM_SEED=$CAIRN_SIM_SEED ./test.sh sim"
       prepare 'build the previous release' eng/release.sh previous
       ;;
@@ -195,8 +196,7 @@ fi
 mkdir -p "$results"
 
 # An interrupted runner reports only the tests that it began, so its part must not be judged.
-journal=''
-trap 'printf "\nThe run was interrupted. To resume it, add --continue.\n"; discard_if_edited "$journal"; exit 130' INT TERM
+trap 'printf "\nThe run was interrupted. To resume it, add --continue.\n"; close_journal; exit 130' INT TERM
 
 if [ ${#classes[@]} -gt 0 ]; then
   mapfile -t filter < <(find_classes "${classes[@]}" | sed -E 's|.*/(.*)[.]cs$|-class\n*.\1|')
@@ -233,7 +233,7 @@ if [ -n "${CAIRN_EXECUTABLE:-}" ] || ! is_current solution; then
   echo 'The build may differ from the present sources, so --status will not show this run.'
   journals=$results/journals
 fi
-mkdir -p "$journals"
+find_page_readers
 
 declare -A is_prepared
 while read -r part project minimum; do
@@ -248,14 +248,9 @@ while read -r part project minimum; do
   fi
   ${is_prepared[$suite]} || continue
 
-  journal=$(journal_of "$part")
-  if $continues && [ -e "$journal" ]; then
-    sed -i '/^passed /!d' "$journal"
-  else
-    : >"$journal"
-  fi
+  open_journal "$part" "$continues"
   mapfile -t filter < <(print_filter "$part" "$project")
   run_part "$part" "$project" "$minimum" "$journal" "${filter[@]}"
-  discard_if_edited "$journal"
+  close_journal
 done < <(list_selected_parts)
 finish

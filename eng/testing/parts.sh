@@ -7,8 +7,6 @@ failed=0
 skipped=0
 reports=()
 
-list_parts() { grep '^[a-z]' tests/suites.txt; }
-
 # Succeeds if the tests of the suite start the folder that ./build.sh ships, and not the development build.
 uses_shipped_build() { [[ $1 =~ ^(system|interop|release|soak)$ ]]; }
 
@@ -134,8 +132,12 @@ run_part() {
   else
     # The console's tests have no classes, so they count as one.
     [ "$project" != console ] || echo "passed console $good $seconds" >>"$journal"
-    # What this machine cannot run leaves nothing to continue, but what needs root does.
-    $needs_root || sed -i 's/^skipped /passed /' "$journal"
+    if [ "$left_out" -gt 0 ] && ! grep -q '^skipped ' "$journal"; then
+      echo "skipped $project $left_out 0" >>"$journal"
+    fi
+    if [ "$left_out" -gt 0 ] && ! $needs_root; then
+      sed -i 's/^skipped /unsupported /' "$journal"
+    fi
     echo "complete $seconds" >>"$journal"
   fi
   passed=$((passed + good))
