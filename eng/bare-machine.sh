@@ -4,6 +4,7 @@
 # It runs ./run.sh, the commands of the first session that need no other client, and ./test.sh. It needs root.
 # The .NET SDK, Node.js, name resolution and trusted certificates come from this machine. Logs go to artifacts/bare-machine.
 # DEBIAN_RELEASE and DEBIAN_MIRROR choose another Debian than the one of this machine.
+# A run without arguments is kept for eng/record.sh.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 . eng/prerequisites.sh
@@ -44,6 +45,11 @@ if ldd "$(node -p process.execPath)" | grep libnode >/dev/null; then
   exit 3
 fi
 ensure_packages debootstrap git
+. eng/testing/journal.sh
+if [ $# -eq 0 ]; then
+  find_page_readers
+  open_journal eng/bare-machine
+fi
 umask 022
 root=$(mktemp -d /var/tmp/cairn-bare.XXXXXX)
 trap 'rm -rf --one-file-system "$root"' EXIT
@@ -85,5 +91,13 @@ logs=$root/home/user/cairn/artifacts/test-results
 if [ -d "$logs" ]; then
   mkdir -p artifacts
   cp -rT "$logs" artifacts/bare-machine
+fi
+if [ $# -eq 0 ]; then
+  if [ "$status" -eq 0 ]; then
+    printf '%s\n' "passed README 1 $SECONDS" "complete $SECONDS" >>"$journal"
+  else
+    echo "failed README 1 $SECONDS" >>"$journal"
+  fi
+  close_journal
 fi
 exit "$status"
