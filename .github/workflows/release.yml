@@ -49,25 +49,91 @@ jobs:
         run: ../../eng/packaging/image-sources.sh ./*-minio-*.oci.tar "cairn-${GITHUB_REF_NAME#v}-image-sources-${{ matrix.name }}.tar"
       - uses: actions/upload-artifact@v6
         with:
-          name: ${{ matrix.name }}
+          name: packages-${{ matrix.name }}
           path: artifacts/packages
           if-no-files-found: error
 
-  publish:
+  ci:
+    uses: ./.github/workflows/ci.yml
+
+  suites:
     needs: build
+    uses: ./.github/workflows/scheduled.yml
+    with:
+      candidate: true
+
+  packages:
+    needs: build
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - name: x64
+            runner: ubuntu-24.04
+          - name: arm64
+            runner: ubuntu-24.04-arm
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      # The tool package is built with those for x64, and serves both processors.
+      - uses: actions/download-artifact@v7
+        with:
+          pattern: packages-*64
+          path: artifacts/packages
+          merge-multiple: true
+      - run: eng/try-packages.sh artifacts/packages ${{ matrix.name }}
+
+  clients:
+    needs: build
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - runner: windows-2025
+            unpack: 7z x cairn-*-win-x64.zip
+          - runner: macos-15
+            unpack: tar -xzf cairn-*-osx-arm64.tar.gz
+          - runner: macos-15-intel
+            unpack: tar -xzf cairn-*-osx-x64.tar.gz
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 10
+    steps:
+      - uses: actions/download-artifact@v7
+        with:
+          name: packages-clients
+      - run: ${{ matrix.unpack }}
+      - run: cairn/cairn --version | grep -F "${GITHUB_REF_NAME#v}"
+
+  draft:
+    needs: [ci, suites, packages, clients]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
       contents: write
-      packages: write
     steps:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - uses: actions/download-artifact@v7
         with:
+          pattern: packages-*
           path: artifacts/packages
           merge-multiple: true
+      - uses: actions/download-artifact@v7
+        with:
+          pattern: journal-*
+          path: artifacts/test-journals
+          merge-multiple: true
+      - name: Write the record
+        env:
+          OPTION: ${{ vars.ACCEPT_UNSUPPORTED == 'true' && '--accept-unsupported' || '' }}
+        run: eng/record.sh ${OPTION:+"$OPTION"} >"artifacts/packages/cairn-${GITHUB_REF_NAME#v}-qualification.txt"
       - name: Create a draft release
         working-directory: artifacts/packages
         env:
@@ -80,27 +146,3 @@ jobs:
           sums=$(sha256sum -- *)
           echo "$sums" >SHA256SUMS
           gh release create "$GITHUB_REF_NAME" ./* --draft --verify-tag --title "Cairn ${GITHUB_REF_NAME#v}" --notes 'See CHANGELOG.md.'
-      - name: Push the images
-        env:
-          GH_TOKEN: ${{ github.token }}
-          REGISTRY_USER: ${{ secrets.REGISTRY_USER }}
-          REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
-        run: |
-          . eng/owner.env
-          if [ -z "$CAIRN_IMAGE_REPOSITORY" ]; then
-            echo 'eng/owner.env names no image repository, so the images are only attached to the release.'
-            exit
-          fi
-          registry=${CAIRN_IMAGE_REPOSITORY%%/*}
-          if [ "$registry" = ghcr.io ]; then
-            REGISTRY_USER=$GITHUB_ACTOR
-            REGISTRY_PASSWORD=$GH_TOKEN
-          fi
-          docker login "$registry" --username "${REGISTRY_USER:?set this repository secret}" --password-stdin <<<"$REGISTRY_PASSWORD"
-          for tag in "${GITHUB_REF_NAME#v}"{,-minio}; do
-            image=$CAIRN_IMAGE_REPOSITORY:$tag
-            for processor in x64 arm64; do
-              skopeo copy "oci-archive:artifacts/packages/cairn-$tag-linux-$processor.oci.tar" "docker://$image-$processor"
-            done
-            docker buildx imagetools create --tag "$image" "$image-x64" "$image-arm64"
-          done
