@@ -20,7 +20,7 @@ internal sealed class IncomingStream(RowCalls rows, Caller caller, Metadata trai
     private const string HandledTrailer = "cairn-handled";
     private const string UncertainTrailer = "cairn-uncertain";
 
-    /// <summary>The answer names this many refused records and counts the rest.</summary>
+    /// <summary>The response lists this many rejected records and as many warnings, and counts the rest.</summary>
     private const int MaxErrors = 100;
 
     /// <summary>A full log is waited for this often, which is the time of one flush by default.</summary>
@@ -30,6 +30,7 @@ internal sealed class IncomingStream(RowCalls rows, Caller caller, Metadata trai
 
     private readonly StreamWriteResponse _answer = new();
     private long _handled;
+    private long _warnings;
 
     // The records of a batch whose put has failed. All of them may be written.
     private int _uncertain;
@@ -92,16 +93,23 @@ internal sealed class IncomingStream(RowCalls rows, Caller caller, Metadata trai
             await next.ContinueWith(ended => ended.Exception, TaskScheduler.Default);
         }
 
-        long untold = _handled - _answer.RecordsCount - _answer.Errors.Count;
-        _answer.Errors.AddRange(untold > 0 ? [$"{untold} more records were rejected."] : []);
-        _answer.Success = _answer.Errors.Count == 0;
-        return _answer;
+        return Summarize();
 
         async Task FlushAsync()
         {
             await writing;
             (writing, waiting, sizeBytes) = (WriteAsync(table, waiting), [], 0);
         }
+    }
+
+    private StreamWriteResponse Summarize()
+    {
+        long untold = _handled - _answer.RecordsCount - _answer.Errors.Count;
+        _answer.Errors.AddRange(untold > 0 ? [$"{untold} more records were rejected."] : []);
+        long unlisted = _warnings - _answer.Warnings.Count;
+        _answer.Warnings.AddRange(unlisted > 0 ? [$"Warnings that are not listed: {unlisted}."] : []);
+        _answer.Success = _answer.Errors.Count == 0;
+        return _answer;
     }
 
     private static async Task<bool> ReadAsync(
@@ -143,6 +151,9 @@ internal sealed class IncomingStream(RowCalls rows, Caller caller, Metadata trai
             _handled += batch.Length;
             _answer.RecordsCount += written.RecordsCount;
             _answer.Errors.AddRange(written.Errors.Take(MaxErrors - _answer.Errors.Count));
+            string[] warnings = [.. (written.Warnings ?? []).Except(_answer.Warnings)];
+            _warnings += warnings.Length;
+            _answer.Warnings.AddRange(warnings.Take(MaxErrors - _answer.Warnings.Count));
         }
     }
 

@@ -37,7 +37,7 @@ internal static class OutgoingStream
         using QueryOutput output = await queries.ExportAsync(
             new Requests.Query { Sql = request.Sql }, ResultFormat.JsonLines, CallGuard.CallerOf(context), cancellation);
         AccessWatch watch = CallGuard.CallerOf(context).Watch(output);
-        (StreamQueryResponse message, long index, int sizeBytes) = (new(), 0, 0);
+        (StreamQueryResponse message, long index, int sizeBytes) = (new() { Warnings = { output.Warnings } }, 0, 0);
         await foreach (DataRecord record in ReadAsync(output.Content, skipped, cancellation))
         {
             if (message.Records.Count == batchSize || sizeBytes >= MessageBytes)

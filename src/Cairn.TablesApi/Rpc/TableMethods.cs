@@ -24,7 +24,10 @@ internal sealed class TableMethods(TableCalls calls) : MinIODBService.MinIODBSer
         Answers.Page page = await calls.Queries.QueryAsync(
             new() { Sql = request.Sql, Limit = request.Limit, Cursor = request.Cursor }, CallGuard.CallerOf(context),
                 context.CancellationToken);
-        return new() { ResultJson = page.ResultJson, HasMore = page.HasMore, NextCursor = page.NextCursor };
+        return new()
+        {
+            ResultJson = page.ResultJson, HasMore = page.HasMore, NextCursor = page.NextCursor, Warnings = { page.Warnings ?? [] },
+        };
     }
 
     public override async Task<UpdateDataResponse> UpdateData(UpdateDataRequest request, ServerCallContext context)
@@ -144,7 +147,7 @@ internal sealed class TableMethods(TableCalls calls) : MinIODBService.MinIODBSer
         return new()
         {
             Timestamp = Render(status.Timestamp), BufferStats = { status.BufferStats }, MinioStats = { status.MinioStats },
-            Nodes = { nodes }, TotalNodes = status.TotalNodes,
+            Nodes = { nodes }, TotalNodes = status.TotalNodes, Warnings = { status.Warnings },
         };
     }
 

@@ -17,11 +17,11 @@ public sealed class GrpcContractTests(S3Server server)
     /// <summary>The fields of each message in the order of their numbers, from 1.</summary>
     private const string Fields = """
         DataRecord id timestamp payload; WriteDataRequest table data; WriteDataResponse success message node_id id;
-        QueryDataRequest sql limit cursor; QueryDataResponse result_json has_more next_cursor;
+        QueryDataRequest sql limit cursor; QueryDataResponse result_json has_more next_cursor warnings;
         UpdateDataRequest table id payload timestamp; UpdateDataResponse success message node_id;
         DeleteDataRequest table id soft_delete; DeleteDataResponse success message deleted_count;
-        StreamWriteRequest records table; StreamWriteResponse success records_count errors;
-        StreamQueryRequest sql batch_size cursor; StreamQueryResponse records has_more cursor;
+        StreamWriteRequest records table; StreamWriteResponse success records_count errors warnings;
+        StreamQueryRequest sql batch_size cursor; StreamQueryResponse records has_more cursor warnings;
         TableConfig buffer_size flush_interval_seconds retention_days backup_enabled properties id_strategy id_prefix auto_generate_id
         id_validation; IDValidationRules max_length pattern allowed_chars;
         CreateTableRequest table_name config if_not_exists; CreateTableResponse success message;
@@ -34,7 +34,7 @@ public sealed class GrpcContractTests(S3Server server)
         ListBackupsRequest days; ListBackupsResponse backups total; BackupInfo object_name node_id timestamp size last_modified;
         GetMetadataStatusRequest; GetMetadataStatusResponse node_id backup_status last_backup next_backup health_status;
         HealthCheckRequest; HealthCheckResponse status timestamp version details;
-        GetStatusRequest; GetStatusResponse timestamp buffer_stats redis_stats minio_stats nodes total_nodes;
+        GetStatusRequest; GetStatusResponse timestamp buffer_stats redis_stats minio_stats nodes total_nodes warnings;
         NodeInfo id status type address last_seen;
         GetMetricsRequest; GetMetricsResponse timestamp performance_metrics resource_usage system_info;
         GetTokenRequest api_key secret; GetTokenResponse access_token refresh_token expires_in token_type;
@@ -89,6 +89,26 @@ public sealed class GrpcContractTests(S3Server server)
         RpcException refusal = await Assert.ThrowsAsync<RpcException>(
             () => new AuthService.AuthServiceClient(node.Channel).GetTokenAsync(new() { ApiKey = new('k', 20_000) }).ResponseAsync);
         Assert.Equal(StatusCode.ResourceExhausted, refusal.StatusCode);
+    }
+
+    [Fact]
+    public async Task Queries_and_streams_return_their_warnings()
+    {
+        const string Rounded = "SELECT 1.0000000000000000000000000000000000000000001 AS n FROM range(3)";
+        await using TestTables node = await TestTables.StartAsync(server);
+        MinIODBService.MinIODBServiceClient client = new(As(node, TestTables.AdminKey));
+        string warning = Assert.Single((await client.QueryDataAsync(new() { Sql = Rounded })).Warnings);
+        Assert.Contains("is read as a DOUBLE", warning);
+        using var reading = client.StreamQuery(new() { Sql = Rounded, BatchSize = 2 });
+        List<StreamQueryResponse> messages = await reading.ResponseStream.ReadAllAsync().ToListAsync();
+        Assert.Equal([warning, ""], messages.Select(message => string.Concat(message.Warnings)));
+
+        await client.QueryDataAsync(new() { Sql = "CREATE TABLE t (n BIGINT)" });
+        DataRecord mismatch = new() { Id = "b", Payload = new Struct { Fields = { ["n"] = Value.ForString("text") } } };
+        using var writing = client.StreamWrite();
+        await writing.RequestStream.WriteAsync(new() { Table = "t", Records = { Record("a", 1), mismatch } });
+        await writing.RequestStream.CompleteAsync();
+        Assert.StartsWith("record 1:", Assert.Single((await writing).Warnings));
     }
 
     [Fact]

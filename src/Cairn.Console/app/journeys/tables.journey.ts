@@ -71,6 +71,10 @@ it('goes from no table to rows, a chart, a mistake, the past and a file', async 
   await page.keyboard.press('Control+Enter');
   await page.getByRole('gridcell', { name: '9007199254740992' }).waitFor();
 
+  await run(`SELECT 1.${'0'.repeat(40)}1 AS rounded`);
+  await page.getByRole('alert').getByText('is read as a DOUBLE').waitFor();
+  await picture(page, 'tables-warning');
+
   await run("SELECT 'äö',\n  nope FROM survey.photos");
   await page.getByRole('alert').getByText('Line 2.').waitFor();
   expect(await editor.locator('mark').innerText()).toBe('nope');

@@ -6,6 +6,7 @@ import { Empty, Failure, Loading } from '../../parts/Answers';
 import { Button } from '../../parts/Button';
 import { Segments } from '../../parts/Field';
 import { Menu } from '../../parts/Menu';
+import { Note } from '../../parts/State';
 import { toast } from '../../parts/toasts';
 import { useValues } from '../../routes';
 import { saveBlob } from '../objects/download';
@@ -84,6 +85,15 @@ function Answered({ run, answer, estimate, onMore }: Omit<Props, 'line'> & { run
         )}
         {!isChange(answer.sql) && <Download sql={answer.sql} />}
       </div>
+      {answer.warnings.length > 0 && (
+        <div role="alert" className={css.warnings}>
+          {answer.warnings.map(warning => (
+            <Note key={warning} state="warn">
+              {warning}
+            </Note>
+          ))}
+        </div>
+      )}
       {!mayRead && (
         <div className={css.failure}>
           <Failure title="Could not load more rows." error={run.error} retry={onMore} />

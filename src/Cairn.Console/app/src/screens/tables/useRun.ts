@@ -11,6 +11,8 @@ export interface Answer {
   /** Until the first page was there. */
   seconds: number;
   isCached: boolean;
+  /** The first page has all of them. */
+  warnings: string[];
 }
 
 export interface Run {
@@ -35,7 +37,8 @@ export function useRun() {
     try {
       const page = await tables.page(before ? { cursor: before.cursor } : { sql }, signal);
       signal.throwIfAborted();
-      const first = before ?? { sql, columns: page.columns, rows: [], seconds: (performance.now() - began) / 1000, isCached: page.cached };
+      const seconds = (performance.now() - began) / 1000;
+      const first = before ?? { sql, columns: page.columns, rows: [], seconds, isCached: page.cached, warnings: page.warnings ?? [] };
       const answer = { ...first, rows: [...first.rows, ...readRows(page.result_json)], cursor: page.next_cursor };
       setRun({ sql, state: 'done', answer, error: null });
     } catch (error) {
