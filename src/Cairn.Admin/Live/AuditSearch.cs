@@ -17,7 +17,7 @@ internal sealed class AuditSearch(AuditFile? file, string node)
 
     private int _searches;
 
-    /// <summary>Bytes that one question reads: about 30,000 records, a fraction of a second.</summary>
+    /// <summary>Bytes that one question reads from each series of files: about 30,000 records, a fraction of a second.</summary>
     public int MaxSearchedBytes { get; init; } = 16 << 20;
 
     public async ValueTask<AuditAnswer> SearchAsync(AuditQuestion question, CancellationToken cancellationToken)
@@ -38,16 +38,39 @@ internal sealed class AuditSearch(AuditFile? file, string node)
         }
     }
 
+    /// <summary>Merges the audit files with their overflow, until the one that has come less far pauses.</summary>
     private List<AuditHit> Search(AuditFile files, AuditQuestion question, CancellationToken cancellationToken)
     {
         AuditPosition? from = question.From is { } all && all.TryGetValue(node, out AuditPosition own) ? own : null;
+        AuditPosition? overflowFrom = from is { } known ? new(known.OverflowFile, known.OverflowOffset) : null;
+        Queue<AuditHit> main = new(Search(files, from, question, cancellationToken));
+        Queue<AuditHit> overflow = new(Search(files.Overflow, overflowFrom, question, cancellationToken));
+        List<AuditHit> hits = [];
+        while (true)
+        {
+            (AuditHit first, AuditHit second) = (main.Peek(), overflow.Peek());
+            Queue<AuditHit> newest = new[] { main, overflow }.MaxBy(queue => (queue.Peek().Time, queue.Count > 1))!;
+            hits.Add(newest.Dequeue() with
+            {
+                Position = first.Position with { OverflowFile = second.Position.File, OverflowOffset = second.Position.Offset },
+                Lost = first.Lost + second.Lost,
+            });
+            if (newest.Count == 0)
+            {
+                return hits;
+            }
+        }
+    }
+
+    private List<AuditHit> Search(AuditFile files, AuditPosition? from, AuditQuestion question, CancellationToken cancellationToken)
+    {
         List<AuditHit> hits = [];
         DateTimeOffset reached = DateTimeOffset.MaxValue;
         long lost = 0, searchedBytes = 0, foundBytes = 0;
         foreach ((ReadOnlyMemory<byte> line, AuditPosition end) in AuditLines.Read(files.ListPaths(), from))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (hits.Count >= question.Limit || searchedBytes >= MaxSearchedBytes || foundBytes >= LiveLimits.MaxAnswerText)
+            if (hits.Count >= question.Limit || searchedBytes >= MaxSearchedBytes || foundBytes >= LiveLimits.MaxAnswerText / 2)
             {
                 return [.. hits, new AuditHit(end, reached, lost)];
             }

@@ -19,6 +19,9 @@ public sealed class AuditFile(string path, AuditRotation? rotation, TimeProvider
 
     public string Name => path;
 
+    /// <summary>The file for the records that <see cref="AnonymousOverflow"/> diverts. It exists only after the first of them.</summary>
+    public AuditFile Overflow => new($"{path}.anonymous", rotation, time);
+
     public void Append(ReadOnlySpan<byte> lines)
     {
         if (rotation is not null)

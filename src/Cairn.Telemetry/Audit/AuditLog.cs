@@ -11,7 +11,10 @@ namespace Cairn.Telemetry.Audit;
 public sealed class AuditLog : IAsyncDisposable
 {
     private readonly List<AuditWriter> _writers = [];
+    private AuditWriter? _fileWriter;
+    private AnonymousOverflow? _overflow;
     private AuditQueue? _queue;
+    private AuditWriter? _queueWriter;
     private AuditWebhook? _webhook;
 
     private AuditLog()
@@ -34,14 +37,18 @@ public sealed class AuditLog : IAsyncDisposable
             var file = new AuditFile(options.File, options.Rotation, time);
             Check(file.Check, options.File);
             log.File = file;
-            log._writers.Add(new AuditWriter(file, time, logger));
+            log._fileWriter = log.AddWriter(file, time, logger);
+            if (options.Rotation is { } rotation)
+            {
+                log._overflow = new AnonymousOverflow(log.AddWriter(file.Overflow, time, logger), rotation, time);
+            }
         }
 
         if (options.Webhook is { } webhook)
         {
             Check(() => log._queue = new AuditQueue(webhook.QueueFolder), webhook.QueueFolder);
             log._webhook = new AuditWebhook(webhook, log._queue!, time, logger);
-            log._writers.Add(new AuditWriter(log._queue!, time, logger));
+            log._queueWriter = log.AddWriter(log._queue!, time, logger);
         }
 
         resources?.Add(log.FindShortage);
@@ -72,10 +79,19 @@ public sealed class AuditLog : IAsyncDisposable
     /// <summary>Takes one line with its end. The records of requests without credentials are the first to be dropped.</summary>
     public void Append(ReadOnlySpan<byte> line, bool isAnonymous = false)
     {
-        foreach (AuditWriter writer in _writers)
+        if (!isAnonymous || _overflow?.TryAppend(line) != true)
         {
-            writer.Append(line, isAnonymous);
+            _fileWriter?.Append(line, isAnonymous);
         }
+
+        _queueWriter?.Append(line, isAnonymous);
+    }
+
+    private AuditWriter AddWriter(IAuditDestination destination, TimeProvider time, ILogger logger)
+    {
+        AuditWriter writer = new(destination, time, logger);
+        _writers.Add(writer);
+        return writer;
     }
 
     private ResourceShortage? FindShortage() =>

@@ -1,5 +1,6 @@
 using System.Text;
 using Cairn.Telemetry.Audit;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Cairn.UnitTests.Api.Audit;
@@ -26,6 +27,25 @@ public sealed class AuditFileTests : IDisposable
         Assert.Equal(
             ["line-3\n", "line-4\n", "of somebody else"],
             Finished().Select(File.ReadAllText));
+    }
+
+    [Fact]
+    public async Task A_flood_of_anonymous_requests_does_not_displace_the_records_of_users()
+    {
+        AuditOptions options = new() { File = LogPath, Rotation = new(40, TimeSpan.FromDays(1), Files: 1) };
+        await using (AuditLog log = AuditLog.Open(options, _time, NullLogger.Instance)!)
+        {
+            log.Append("user 1\n"u8);
+            for (int number = 0; number < 9; number++)
+            {
+                log.Append("flood\n"u8, isAnonymous: true);
+            }
+
+            log.Append("user 2\n"u8);
+        }
+
+        Assert.Equal("user 1\nflood\nflood\nflood\nuser 2\n", File.ReadAllText(LogPath));
+        Assert.Equal(string.Concat(Enumerable.Repeat("flood\n", 6)), File.ReadAllText(LogPath + ".anonymous"));
     }
 
     [Fact]

@@ -26,7 +26,8 @@ public sealed class AuditSearchTests : IDisposable
         for (int second = 0; second < 300; second++)
         {
             bool isWanted = random.Next(3) == 0;
-            Append(Nodes[random.Next(4) % 3], Record(second, isWanted ? "wanted" : "other", padding: second % 97 == 0 ? 600_000 : 0));
+            string file = Nodes[random.Next(4) % 3] + (second > 50 && random.Next(3) == 0 ? ".anonymous" : "");
+            Append(file, Record(second, isWanted ? "wanted" : "other", padding: second % 97 == 0 ? 600_000 : 0));
             expected.InsertRange(0, isWanted ? [$"{second}"] : []);
             if (second is 100 or 200)
             {
