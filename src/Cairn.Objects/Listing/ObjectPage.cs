@@ -14,4 +14,7 @@ public sealed record ObjectPage(
 {
     /// <summary>The IsInsidePrefix of the next page.</summary>
     public bool EndsInsidePrefix { get; init; }
+
+    /// <summary>Whether Next is a name on this page. Otherwise it can be the name of a deleted object.</summary>
+    public bool ShowsNext => (Objects is [.., var last] && last.Key == Next) || (CommonPrefixes is [.., var prefix] && prefix == Next);
 }

@@ -222,6 +222,10 @@ public sealed class ObjectStore : IAsyncDisposable
     public ValueTask<string?> RequireAsync(StoreFeature feature, CancellationToken cancellationToken) =>
         _requirement.EnsureAsync((byte)feature, cancellationToken);
 
+    /// <summary>Whether every node supports a feature that stores nothing, so that a rollback stays possible.</summary>
+    public async ValueTask<bool> SupportsAsync(StoreFeature feature, CancellationToken cancellationToken) =>
+        await _requirement.FindObstacleAsync((byte)feature, cancellationToken) is null;
+
     /// <summary>Creates a bucket. The error BucketAlreadyExists carries the existing bucket.</summary>
     public ValueTask<ObjectResult<BucketDescription>> CreateBucketAsync(
         string bucket, CancellationToken cancellationToken) =>

@@ -55,4 +55,7 @@ public enum StoreFeature
 
     /// <summary>The mappings of Kafka sources, and the deletions that they put into the log.</summary>
     SourceMappings = TablePurges,
+
+    /// <summary>Encrypted continuation tokens.</summary>
+    SealedTokens = TablePurges,
 }

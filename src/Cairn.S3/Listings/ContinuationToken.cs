@@ -14,6 +14,9 @@ internal static class ContinuationToken
     /// <summary>The name lies in a common prefix that no page has shown yet.</summary>
     private const byte InsidePrefixVersion = 2;
 
+    public static S3Error Incorrect =>
+        S3Error.InvalidArgument.Because("The continuation token provided is incorrect").With("ArgumentName", "continuation-token");
+
     public static string Create(string after, bool isInsidePrefix = false)
     {
         byte[] bytes = new byte[1 + Encoding.UTF8.GetByteCount(after)];
@@ -35,8 +38,7 @@ internal static class ContinuationToken
             || bytes[0] is not (Version or InsidePrefixVersion)
             || !System.Text.Unicode.Utf8.IsValid(bytes.AsSpan(1, size - 1)))
         {
-            return S3Error.InvalidArgument.Because("The continuation token provided is incorrect")
-                .With("ArgumentName", "continuation-token");
+            return Incorrect;
         }
 
         after = Encoding.UTF8.GetString(bytes, 1, size - 1);

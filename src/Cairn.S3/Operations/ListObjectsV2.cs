@@ -10,12 +10,6 @@ namespace Cairn.S3.Operations;
 
 internal static class ListObjectsV2
 {
-    /// <summary>
-    /// Well below the read timeouts of most SDKs, which are 30 s or more. It is not shorter because some applications
-    /// take an empty page for the end, although Amazon S3 also returns such pages.
-    /// </summary>
-    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(10);
-
     public static async Task<S3Error?> HandleAsync(S3Call call)
     {
         int limit = 0;
@@ -24,6 +18,11 @@ internal static class ListObjectsV2
         string? token = call.Query.Find("continuation-token");
         S3Error? error = KeyEncoding.TryParse(call, out KeyEncoding encoding)
             ?? PageLimit.TryParse(call.Query.Find("max-keys"), "max-keys", out limit);
+        if (error is null && token is { } box && SealedToken.IsSealed(box))
+        {
+            (token, error) = await SealedToken.OpenAsync(call, box);
+        }
+
         // An empty token is what some clients send with the first request.
         error ??= string.IsNullOrEmpty(token) ? null : ContinuationToken.TryParse(token, out after, out isInsidePrefix);
         if (error is null && call.Header("x-cairn-for-copy") is not null && call.Signature.Signer is not null)
@@ -44,7 +43,7 @@ internal static class ListObjectsV2
             After = after,
             IsInsidePrefix = isInsidePrefix,
             Limit = limit,
-            TimeLimit = TimeLimit,
+            TimeLimit = call.Options.ListingTime,
             WithMetadata = ListedMetadata.IsWanted(call),
         };
         ObjectResult<ObjectPage> result = await call.Store.ListAsync(query, call.Cancellation);
@@ -53,13 +52,24 @@ internal static class ListObjectsV2
             return result.Error.ToS3();
         }
 
+        ObjectPage page = result.Value;
+        string? next = page.Next is null ? null : ContinuationToken.Create(page.Next, page.EndsInsidePrefix);
+        if (next is { } plain && !page.ShowsNext)
+        {
+            (next, error) = await SealedToken.CreateAsync(call, plain);
+            if (error is not null)
+            {
+                return error;
+            }
+        }
+
         using var xml = new XmlOutput();
-        Render(xml, call, encoding, query, result.Value);
+        Render(xml, call, encoding, query, page, next);
         await xml.RespondAsync(call);
         return null;
     }
 
-    private static void Render(XmlOutput xml, S3Call call, KeyEncoding encoding, ObjectQuery query, ObjectPage page)
+    private static void Render(XmlOutput xml, S3Call call, KeyEncoding encoding, ObjectQuery query, ObjectPage page, string? next)
     {
         xml.OpenResult("ListBucketResult"u8);
         xml.Element("Name"u8, call.Bucket);
@@ -74,7 +84,6 @@ internal static class ListObjectsV2
         xml.Element("KeyCount"u8, page.Objects.Count + page.CommonPrefixes.Count);
         xml.Element("IsTruncated"u8, page.Next is not null);
         xml.ElementIfAny("ContinuationToken"u8, call.Query.Find("continuation-token"));
-        string? next = page.Next is null ? null : ContinuationToken.Create(page.Next, page.EndsInsidePrefix);
         xml.ElementIfAny("NextContinuationToken"u8, next);
         encoding.ElementIfAny(xml, "StartAfter"u8, call.Query.FindText("start-after"));
         bool hasOwner = string.Equals(call.Query.Find("fetch-owner"), "true", StringComparison.OrdinalIgnoreCase);

@@ -60,5 +60,11 @@ public sealed record S3Options : ApiOptions
     /// </summary>
     public TimeSpan KeepAliveInterval { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>
+    /// How long ListObjectsV2 passes over delete markers before it ends a page. Most SDKs wait 30 s or more. It is not shorter
+    /// because some applications take an empty page for the end, although Amazon S3 also returns such pages.
+    /// </summary>
+    public TimeSpan ListingTime { get; init; } = TimeSpan.FromSeconds(10);
+
     internal CorsRules? DefaultCors { get; private init; }
 }
