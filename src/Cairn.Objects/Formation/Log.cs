@@ -9,7 +9,7 @@ internal static partial class Log
     [LoggerMessage(4000, LogLevel.Information, "Waiting for {What}")]
     public static partial void Waiting(ILogger logger, string what);
 
-    [LoggerMessage(4001, LogLevel.Information, "Applied layout {Epoch}, which has {Drives} new drives")]
+    [LoggerMessage(4001, LogLevel.Information, "The layout has changed (epoch {Epoch}, new drives: {Drives})")]
     public static partial void LayoutTaken(ILogger logger, long epoch, int drives);
 
     [LoggerMessage(

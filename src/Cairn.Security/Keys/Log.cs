@@ -5,7 +5,7 @@ namespace Cairn.Security.Keys;
 /// <summary>What an operator hears of master keys. Event ids from 5000.</summary>
 internal static partial class Log
 {
-    [LoggerMessage(5000, LogLevel.Information, "Read {Count} master keys from {Source}; new objects are encrypted with {Name}")]
+    [LoggerMessage(5000, LogLevel.Information, "Read the master keys from {Source} ({Count} in all); the current one is {Name}")]
     public static partial void Read(ILogger logger, string source, int count, string name);
 
     [LoggerMessage(

@@ -69,7 +69,7 @@ public sealed class MasterKeyTests
         await PutAsync(client, "new", ServerSideEncryptionMethod.AES256);
 
         await File.WriteAllTextAsync(file, Other + made);
-        await WaitAsync(node, "Read 2 master keys");
+        await WaitAsync(node, "(2 in all)");
         Assert.Equal("sealed", await ReadAsync(client, "sealed"));
         (int code, string output) = await AskAsync(node, "rotate", "--from", "other");
         Assert.NotEqual(0, code);
@@ -106,7 +106,7 @@ public sealed class MasterKeyTests
         });
         await PutAsync(client, "sealed", ServerSideEncryptionMethod.None);
         await File.WriteAllTextAsync(file, made + Other);
-        await WaitAsync(node, "Read 2 master keys", 2);
+        await WaitAsync(node, "(2 in all)", 2);
 
         (int code, string output) = await AskAsync(node, "rotate");
 
