@@ -111,6 +111,9 @@ public sealed class AwsOptionTests
 
         Assert.Equal(
             expected, (await content.ReadHeadersAsync("a.txt", TestContext.Current.CancellationToken))["content-type"]);
+
+        // Reading the sample must not consume it.
+        Assert.Equal(offset + 2, await content.FillAsync(new byte[8192], TestContext.Current.CancellationToken));
     }
 
     private static Dictionary<string, string> ReadHeaders(params string[] words)

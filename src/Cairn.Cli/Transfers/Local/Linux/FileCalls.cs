@@ -15,6 +15,7 @@ internal static class FileCalls
     private const int NotAFolder = 20;
     private const int CloseOnExec = 0x80000;
     private const int NonBlocking = 0x800;
+    private const int SetFlags = 4;
     private const int CreateNewForWriting = 0x1 | 0x40 | 0x80;
     private const int StatLinkItself = 0x100;
     private const int StatHandleItself = 0x1000;
@@ -55,7 +56,20 @@ internal static class FileCalls
         StatAt(file, [0], StatHandleItself, BasicStatus, out Statx status) == 0 ? status.ToStatus() : throw LastError();
 
     /// <summary>Opens a file or a folder for reading, and follows links.</summary>
-    public static SafeFileHandle Open(string path) => Own(OpenAt(WorkingFolder, Encode(path), NonBlocking | CloseOnExec, 0));
+    /// <remarks>A pipe must not block the call. The flag is then cleared, because the runtime ignores offsets on such a handle.</remarks>
+    public static SafeFileHandle Open(string path)
+    {
+        SafeFileHandle file = Own(OpenAt(WorkingFolder, Encode(path), NonBlocking | CloseOnExec, 0));
+        if (Control(file, SetFlags, 0) < 0)
+        {
+            using (file)
+            {
+                throw LastError();
+            }
+        }
+
+        return file;
+    }
 
     /// <summary>Opens a subfolder, but never a link to one.</summary>
     /// <returns>Null if the name does not exist.</returns>
@@ -111,6 +125,9 @@ internal static class FileCalls
 
     [DllImport("libc", EntryPoint = "openat", SetLastError = true)]
     private static extern int OpenAt(SafeFileHandle folder, byte[] name, int flags, int mode);
+
+    [DllImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    private static extern int Control(SafeFileHandle file, int command, int argument);
 
     [DllImport("libc", EntryPoint = "mkdirat", SetLastError = true)]
     private static extern int MakeFolderAt(SafeFileHandle folder, byte[] name, int mode);
