@@ -18,4 +18,7 @@ public enum Distinction
 
     /// <summary>The parameter max-directory-buckets.</summary>
     DirectoryBuckets,
+
+    /// <summary>The parameter part.</summary>
+    Part,
 }

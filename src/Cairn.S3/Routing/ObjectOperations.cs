@@ -205,6 +205,11 @@ internal static class ObjectOperations
         {
             VersionAction = "s3:GetObjectVersionTorrent",
         },
+        new("GetPart", "GET", Level, "uploadId", "s3:GetObject")
+        {
+            Distinction = Distinction.Part,
+            Alternative = " Complete the upload, and read the part with GetObject and partNumber.",
+        },
         new("RenameObject", "PUT", Level, "renameObject", "s3express:RenameObject"),
         new("RestoreObject", "POST", Level, "restore", "s3:RestoreObject"),
         new("SelectObjectContent", "POST", Level, "select", "s3:GetObject"),

@@ -126,6 +126,7 @@ public static class OperationTable
         Distinction.ListType2 => query.Find("list-type") == "2",
         Distinction.Named => query.Has("id") || query.Has("annotationName"),
         Distinction.DirectoryBuckets => query.Has("max-directory-buckets"),
+        Distinction.Part => query.Has("part"),
         _ => true,
     };
 }

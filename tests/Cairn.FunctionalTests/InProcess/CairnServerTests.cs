@@ -123,7 +123,8 @@ public sealed class CairnServerTests : InProcessTest
         await VisitAsync(Running.Endpoint.ToString());
 
         Assert.Equal(
-            ["GetObject /photos/a%20b 404 NoSuchKey", "ListBuckets / 403 AccessDenied"], Running.Requests.Select(one => one.ToString()));
+            ["GetObject /photos/a%20b?x-id=GetObject 404 NoSuchKey", "ListBuckets / 403 AccessDenied"],
+            Running.Requests.Select(one => one.ToString()));
         Assert.Equal(
             [(Bucket, "a b", Running.AccessKey), (null, null, null)], Running.Requests.Select(one => (one.Bucket, one.Key, one.AccessKey)));
         Assert.StartsWith("aws-sdk-dotnet", Running.Requests[0].Headers["user-agent"]);

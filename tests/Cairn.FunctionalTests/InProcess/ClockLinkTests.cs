@@ -14,8 +14,8 @@ public sealed class ClockLinkTests : InProcessTest
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
     private static readonly TimeSpan Month = TimeSpan.FromDays(31);
 
+    // The SDK refuses to sign an end that lies in the real past, so a plain client cannot use a clock that starts in 2000.
     [Theory]
-    [InlineData(false, false)]
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]

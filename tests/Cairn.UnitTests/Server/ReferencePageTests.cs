@@ -178,6 +178,7 @@ public sealed class ReferencePageTests
             {
                 Distinction.ListType2 => "list-type=2",
                 Distinction.DirectoryBuckets => "max-directory-buckets",
+                Distinction.Part => "part",
                 Distinction.Named => row.Level == ResourceLevel.Object ? "annotationName=..." : "id=...",
                 _ => "",
             },
