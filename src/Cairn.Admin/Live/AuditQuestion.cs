@@ -14,4 +14,7 @@ internal sealed record AuditQuestion(RequestFilter Filter, int Limit)
 
     /// <summary>Where each node goes on. A node that is not named begins with its newest record.</summary>
     public Dictionary<string, AuditPosition>? From { get; init; }
+
+    /// <summary>False if an older node asks, which would drop the positions in the overflow from its pages.</summary>
+    public bool KnowsOverflow { get; init; }
 }

@@ -41,6 +41,12 @@ internal sealed class AuditSearch(AuditFile? file, string node)
     /// <summary>Merges the audit files with their overflow, until the one that has come less far pauses.</summary>
     private List<AuditHit> Search(AuditFile files, AuditQuestion question, CancellationToken cancellationToken)
     {
+        if (!question.KnowsOverflow && files.Overflow.ListPaths().Any(File.Exists))
+        {
+            // The asking node then reports that this one was not searched.
+            return [];
+        }
+
         AuditPosition? from = question.From is { } all && all.TryGetValue(node, out AuditPosition own) ? own : null;
         AuditPosition? overflowFrom = from is { } known ? new(known.OverflowFile, known.OverflowOffset) : null;
         Queue<AuditHit> main = new(Search(files, from, question, cancellationToken));

@@ -45,6 +45,7 @@ internal static class LiveOperations
             Since = call.GetTime("since"),
             Until = call.GetTime("until"),
             From = AuditPages.Decode(call.Query("from")),
+            KnowsOverflow = true,
         };
         NodeAnswers<AuditAnswer> answers =
             await Topics.Audit.AskAsync(call.Services.Questions, question, LiveLimits.SearchTime, call.GetNode(), call.Cancellation);

@@ -82,9 +82,10 @@ internal sealed class SqlCommand
         {
             await using FileStream file = File.OpenRead(path);
             Task<JsonElement> load = client.LoadAsync(table, query, file);
+            Task ended = Task.WhenAny(load);
             using (ProgressLine progress = new(Console.Error, Console.IsErrorRedirected))
             {
-                for (int seconds = 1; !await load.EndsWithinAsync(TimeSpan.FromSeconds(1), TimeProvider.System); seconds++)
+                for (int seconds = 1; !await ended.EndsWithinAsync(TimeSpan.FromSeconds(1), TimeProvider.System); seconds++)
                 {
                     progress.Show(file.CanSeek && file.Position < file.Length
                         ? $"Sent {ByteSize.Format(file.Position)} of {ByteSize.Format(file.Length)}"

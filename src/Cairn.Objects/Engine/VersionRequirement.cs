@@ -145,6 +145,10 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
             : layout.LeastVersion >= version ? null
             : FindObstacle(layout, await Register.AskAsync(cancellationToken), version);
 
+    /// <summary>Whether a node that responds is older. Absent nodes do not count.</summary>
+    public async ValueTask<bool> HasOlderNodeAsync(byte version, CancellationToken cancellationToken) =>
+        !IsMet(version) && (await Register.AskAsync(cancellationToken)).Any(node => node.Version > 0 && node.Version < version);
+
     /// <summary>Raises the minimum unless a node that responds is older. Returns whether the minimum holds.</summary>
     /// <remarks>
     /// A recovery cannot wait for nodes that may never return. If one of them is older, it must be upgraded to start.

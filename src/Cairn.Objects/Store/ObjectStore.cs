@@ -222,9 +222,9 @@ public sealed class ObjectStore : IAsyncDisposable
     public ValueTask<string?> RequireAsync(StoreFeature feature, CancellationToken cancellationToken) =>
         _requirement.EnsureAsync((byte)feature, cancellationToken);
 
-    /// <summary>Whether every node supports a feature that stores nothing, so that a rollback stays possible.</summary>
-    public async ValueTask<bool> SupportsAsync(StoreFeature feature, CancellationToken cancellationToken) =>
-        await _requirement.FindObstacleAsync((byte)feature, cancellationToken) is null;
+    /// <summary>Whether a running node lacks a feature. This suits features that store nothing, and leaves a rollback possible.</summary>
+    public ValueTask<bool> HasOlderNodeAsync(StoreFeature feature, CancellationToken cancellationToken) =>
+        _requirement.HasOlderNodeAsync((byte)feature, cancellationToken);
 
     /// <summary>Creates a bucket. The error BucketAlreadyExists carries the existing bucket.</summary>
     public ValueTask<ObjectResult<BucketDescription>> CreateBucketAsync(

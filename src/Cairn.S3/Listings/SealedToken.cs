@@ -19,11 +19,11 @@ internal static class SealedToken
 
     public static bool IsSealed(string token) => token.StartsWith(Prefix, StringComparison.Ordinal);
 
-    /// <summary>Leaves the token as it is while an older node might receive it, or if the store has no users.</summary>
+    /// <summary>Leaves the token as it is while an older node runs, which could receive it, or if the store has no users.</summary>
     public static async ValueTask<(string? Token, S3Error? Error)> CreateAsync(S3Call call, string plain)
     {
         if (call.Authenticator.Identities is not { } identities
-            || !await call.Store.SupportsAsync(StoreFeature.SealedTokens, call.Cancellation))
+            || await call.Store.HasOlderNodeAsync(StoreFeature.SealedTokens, call.Cancellation))
         {
             return (plain, null);
         }
@@ -48,6 +48,7 @@ internal static class SealedToken
             return (plain, null);
         }
 
-        return (null, (await identities.LoadAsync(call.Cancellation)).Problem is null ? ContinuationToken.Incorrect : NoKey);
+        bool hasKey = await identities.LoadAsync(call.Cancellation) is ({ HasWrongPassword: false }, null);
+        return (null, hasKey ? ContinuationToken.Incorrect : NoKey);
     }
 }

@@ -76,7 +76,7 @@ public sealed class IdentityDirectory
     public bool IsLocked => _storeKey is null && State.AccessKeys.Count > 0;
 
     /// <summary>This node cannot open a store key that protects access keys, sessions or other secrets.</summary>
-    internal bool HasWrongPassword =>
+    public bool HasWrongPassword =>
         IsLocked || (_storeKey is null && State is { StoreKey: not null, IsStoreKeyProvisional: false });
 
     /// <summary>Null when there is none, or no root password that was given opens it.</summary>

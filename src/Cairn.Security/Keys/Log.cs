@@ -5,7 +5,8 @@ namespace Cairn.Security.Keys;
 /// <summary>What an operator hears of master keys. Event ids from 5000.</summary>
 internal static partial class Log
 {
-    [LoggerMessage(5000, LogLevel.Information, "Read the master keys from {Source} ({Count} in all); the current one is {Name}")]
+    [LoggerMessage(
+        5000, LogLevel.Information, "Read the master keys from {Source} ({Count} in all); new objects are encrypted with {Name}")]
     public static partial void Read(ILogger logger, string source, int count, string name);
 
     [LoggerMessage(

@@ -30,7 +30,7 @@ public sealed class TestingPackageTests(TestingFeed feed) : IClassFixture<Testin
         $"""
         build -p:Client={client} -p:ClientVersion={version}
         grep -qF '"{client}/{version}"' out/CoreConsumer.deps.json
-        out/CoreConsumer -noColor -parallel none | tee log
+        out/CoreConsumer -noColor -parallelMode none | tee log
         grep -q 'Total: 7,' log
         """);
 

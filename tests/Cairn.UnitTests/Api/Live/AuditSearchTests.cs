@@ -62,6 +62,15 @@ public sealed class AuditSearchTests : IDisposable
     }
 
     [Fact]
+    public async Task An_older_node_learns_that_it_cannot_search_a_node_with_an_overflow()
+    {
+        Append("a.anonymous", Record(1));
+        Append("b", Record(2));
+        AuditReport page = await ReadAsync(new(new RequestFilter(), 10), isOlder: true);
+        Assert.Equal(("2", "a"), (Assert.Single(page.Requests).Id, Assert.Single(page.Missing)));
+    }
+
+    [Fact]
     public void A_damaged_line_is_lost_or_can_be_passed_on()
     {
         Random random = new(7);
@@ -84,8 +93,9 @@ public sealed class AuditSearchTests : IDisposable
 
     private void Append(string node, string text) => File.AppendAllText(PathOf(node), text);
 
-    private async Task<AuditReport> ReadAsync(AuditQuestion question)
+    private async Task<AuditReport> ReadAsync(AuditQuestion question, bool isOlder = false)
     {
+        question = question with { KnowsOverflow = !isOlder };
         (string, AuditAnswer)[] answers = await Task.WhenAll(Nodes.Select(async node =>
         {
             AuditSearch search = new(new AuditFile(PathOf(node), null, TimeProvider.System), node) { MaxSearchedBytes = 1000 };
