@@ -128,10 +128,15 @@ internal sealed class ProcessNode : IAsyncDisposable
     }
 
     /// <summary>Resident memory in bytes, as the kernel accounts it.</summary>
-    public long ReadResidentBytes()
+    public long ReadResidentBytes() => ReadStatusBytes("VmRSS:");
+
+    /// <summary>Resident memory without the pages of files, which the kernel maps ahead by its own rules and can reclaim.</summary>
+    public long ReadOwnBytes() => ReadStatusBytes("RssAnon:") + ReadStatusBytes("RssShmem:");
+
+    private long ReadStatusBytes(string name)
     {
-        var line = File.ReadLines($"/proc/{_process!.Id}/status").Single(l => l.StartsWith("VmRSS:", StringComparison.Ordinal));
-        return long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1]) * 1024;
+        var line = File.ReadLines($"/proc/{_process!.Id}/status").Single(l => l.StartsWith(name, StringComparison.Ordinal));
+        return long.Parse(line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)[1]) * 1024;
     }
 
     /// <summary>Number of descriptors the process holds: connections and files.</summary>

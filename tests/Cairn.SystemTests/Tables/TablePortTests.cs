@@ -23,7 +23,7 @@ public sealed class TablePortTests
         });
         await Eventually.HoldsAsync(() => node.CountInLog("Ready") == 1 && node.CountInLog("--tables-grpc-address") == 1);
         Assert.DoesNotContain(node.ReadLoadedFiles(), file => file.Contains("duckdb", StringComparison.OrdinalIgnoreCase));
-        Assert.InRange(node.ReadResidentBytes(), 1, 200 << 20);
+        Assert.InRange(node.ReadOwnBytes(), 1, 100 << 20);
 
         string line = node.Log.Split('\n').Single(each => each.Contains(" curl ", StringComparison.Ordinal));
         Assert.Contains("$(cairn tables key)\" https://127.0.0.1:", line);
