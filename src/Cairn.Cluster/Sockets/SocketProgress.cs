@@ -20,12 +20,15 @@ public static class SocketProgress
     {
         ArgumentNullException.ThrowIfNull(socket);
         Span<byte> info = stackalloc byte[NotSentBytesOffset + sizeof(uint)];
+        bool hasUnreadBytes;
         try
         {
             if (!OperatingSystem.IsLinux() || socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, info) < info.Length)
             {
                 return null;
             }
+
+            hasUnreadBytes = socket.Available > 0;
         }
         catch (Exception failure) when (failure is SocketException or ObjectDisposedException)
         {
@@ -37,6 +40,6 @@ public static class SocketProgress
         bool hasUnsentBytes = MemoryMarshal.Read<uint>(info[NotSentBytesOffset..]) > 0;
 
         // Sandboxes such as gVisor leave the counters at zero.
-        return received == 0 ? null : new ConnectionProgress(received + acknowledged, hasUnsentBytes);
+        return received == 0 ? null : new ConnectionProgress(received + acknowledged, hasUnsentBytes, hasUnreadBytes);
     }
 }

@@ -172,7 +172,7 @@ public sealed class ConnectionLimit(Func<int, int> getCapacity, TimeProvider tim
 
         if (idle.Count > 0 || _slots.Count < capacity + SpareConnections)
         {
-            return idle.Oldest?.IsStillSending() == true ? null : idle.Oldest;
+            return idle.Oldest?.IsStillInUse() == true ? null : idle.Oldest;
         }
 
         return silent.Count >= anonymous.Count ? oldestSilent : oldestAnonymous;

@@ -17,7 +17,7 @@ public sealed class ConnectionSlot : IDisposable
     private readonly Action _close;
     private readonly Func<ConnectionProgress?>? _readProgress;
     private int _requests;
-    private (long Timestamp, long MovedBytes)? _blocked;
+    private Pause? _pause;
 
     internal ConnectionSlot(ConnectionLimit limit, IPAddress? peer, Action close, Func<ConnectionProgress?>? readProgress)
     {
@@ -77,10 +77,10 @@ public sealed class ConnectionSlot : IDisposable
         _close();
     }
 
-    /// <summary>Whether the client has yet to accept the end of a response. If so, the connection counts as just used.</summary>
-    internal bool IsStillSending()
+    /// <summary>Whether the end of a response or the next request is under way. If so, the connection counts as just used.</summary>
+    internal bool IsStillInUse()
     {
-        if (_readProgress?.Invoke() is not { HasUnsentBytes: true })
+        if (_readProgress?.Invoke() is not ({ HasUnsentBytes: true } or { HasUnreadBytes: true }))
         {
             return false;
         }
@@ -90,20 +90,47 @@ public sealed class ConnectionSlot : IDisposable
     }
 
     /// <summary>Returns for how long the calls of this method have seen the connection wait for its client. One caller at a time.</summary>
+    /// <remarks>
+    /// While the node does not read, its kernel may drop the client's packets, and TCP doubles its pause after each attempt. A user's
+    /// client may therefore stay silent for as long as the node has kept it waiting.
+    /// </remarks>
     internal TimeSpan MeasureStall()
     {
-        if (_readProgress?.Invoke() is not { } progress || !(progress.HasUnsentBytes || IsWaitingForBody))
+        if (_readProgress?.Invoke() is not { } progress)
         {
-            _blocked = null;
             return TimeSpan.Zero;
         }
 
-        if (_blocked is { } since && since.Timestamp >= ChangedAt && progress.MovedBytes - since.MovedBytes < MinProgressBytes)
+        long now = _limit.Time.GetTimestamp();
+        if (_pause is null || _pause.Began < ChangedAt || progress.MovedBytes - _pause.MovedBytes >= MinProgressBytes)
         {
-            return _limit.Time.GetElapsedTime(since.Timestamp);
+            _pause = new Pause(now, progress.MovedBytes);
         }
 
-        _blocked = (_limit.Time.GetTimestamp(), progress.MovedBytes);
+        if (progress.HasUnsentBytes || (IsWaitingForBody && !progress.HasUnreadBytes))
+        {
+            _pause.BlockedSince ??= now;
+            TimeSpan blocked = _limit.Time.GetElapsedTime(_pause.BlockedSince.Value, now);
+            return IsAuthenticated && !progress.HasUnsentBytes ? blocked - _pause.KeptWaiting : blocked;
+        }
+
+        _pause.BlockedSince = null;
+        if (progress.HasUnreadBytes)
+        {
+            // The wait may have begun just after the previous call, and may end just before the next one.
+            _pause.KeptWaiting = _limit.Time.GetElapsedTime(_pause.Began, now) + (2 * StallWatch.Period);
+        }
+
         return TimeSpan.Zero;
+    }
+
+    /// <summary>A time in which the connection has moved next to nothing.</summary>
+    private sealed record Pause(long Began, long MovedBytes)
+    {
+        /// <summary>The timestamp since which the node has been waiting for the client, if it is.</summary>
+        public long? BlockedSince { get; set; }
+
+        /// <summary>For how long the node has left the client's bytes unread.</summary>
+        public TimeSpan KeptWaiting { get; set; }
     }
 }

@@ -22,41 +22,41 @@ public sealed class StallWatch(ConnectionLimit connections, MemoryBudget memory)
     /// <returns>The number of clients that were disconnected.</returns>
     public int Sweep()
     {
-        int closed = 0;
-        if (connections.IsCrowded())
-        {
-            List<ConnectionSlot> busy = connections.ListBusy();
-            closed = CloseStalled(busy, maxCount: Math.Max(1, busy.Count / 4), StallTime);
-        }
-
-        return closed + Relieve(memory.SmallRequests) + Relieve(memory.LargeRequests) + Relieve(memory.Downloads);
-    }
-
-    private static int CloseStalled(IEnumerable<ConnectionSlot> slots, int maxCount, TimeSpan userStallTime)
-    {
-        IEnumerable<ConnectionSlot> stalled = slots
-            .Select(slot => (Slot: slot, Stall: slot.MeasureStall()))
-            .Where(measured => measured.Stall >= (measured.Slot.IsAuthenticated ? userStallTime : StallTime))
-            .OrderBy(measured => measured.Slot.IsAuthenticated)
-            .ThenByDescending(measured => measured.Stall)
-            .Select(measured => measured.Slot);
-        List<ConnectionSlot> closed = [.. stalled.Take(maxCount)];
-        closed.ForEach(slot => slot.Close());
-        return closed.Count;
-    }
-
-    private int Relieve(MemoryShare share)
-    {
-        int waiting = share.Waiting;
-        if (waiting == 0)
+        bool isCrowded = connections.IsCrowded();
+        MemoryShare[] scarce = Array.FindAll([memory.SmallRequests, memory.LargeRequests, memory.Downloads], share => share.Waiting > 0);
+        if (!isCrowded && scarce.Length == 0)
         {
             return 0;
         }
 
+        // Requests that wait for memory are measured too, because that wait can explain a later silence.
+        Dictionary<ConnectionSlot, TimeSpan> stalls = connections.ListBusy().ToDictionary(slot => slot, slot => slot.MeasureStall());
+        int closed = isCrowded ? CloseStalled(stalls, _ => true, maxCount: Math.Max(1, stalls.Count / 4), StallTime) : 0;
+        return closed + scarce.Sum(share => Relieve(share, stalls));
+    }
+
+    private static int CloseStalled(
+        Dictionary<ConnectionSlot, TimeSpan> stalls, Func<ConnectionSlot, bool> mayClose, int maxCount, TimeSpan userStallTime)
+    {
+        IEnumerable<ConnectionSlot> stalled = stalls.Keys
+            .Where(slot => mayClose(slot) && stalls[slot] >= (slot.IsAuthenticated ? userStallTime : StallTime))
+            .OrderBy(slot => slot.IsAuthenticated)
+            .ThenByDescending(slot => stalls[slot]);
+        List<ConnectionSlot> closed = [.. stalled.Take(maxCount)];
+        foreach (ConnectionSlot slot in closed)
+        {
+            stalls.Remove(slot);
+            slot.Close();
+        }
+
+        return closed.Count;
+    }
+
+    private int Relieve(MemoryShare share, Dictionary<ConnectionSlot, TimeSpan> stalls)
+    {
         // A client that copies an object stops reading its download while its upload waits for this node.
         bool sparesAuthenticated = share == memory.Downloads && memory.LargeRequests.Waiting > 0;
-        IEnumerable<ConnectionSlot> holders = connections.ListBusy()
-            .Where(slot => slot.HeldShare == share && !(sparesAuthenticated && slot.IsAuthenticated));
-        return CloseStalled(holders, waiting, share.HasPriorityWaiter ? StallTime : UserStallTime);
+        bool MayClose(ConnectionSlot slot) => slot.HeldShare == share && !(sparesAuthenticated && slot.IsAuthenticated);
+        return CloseStalled(stalls, MayClose, share.Waiting, share.HasPriorityWaiter ? StallTime : UserStallTime);
     }
 }

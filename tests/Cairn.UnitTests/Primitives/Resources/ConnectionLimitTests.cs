@@ -58,10 +58,12 @@ public sealed class ConnectionLimitTests
         Assert.Equal(["queued"], _closed.Distinct());
     }
 
-    [Fact]
-    public void A_connection_that_still_sends_the_end_of_a_response_is_not_idle()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_connection_that_sends_the_end_of_a_response_or_has_received_a_request_is_not_idle(bool isSending)
     {
-        BeginRequest("sending", () => new(1, HasUnsentBytes: true)).EndRequest();
+        BeginRequest("in use", () => new(1, HasUnsentBytes: isSending, HasUnreadBytes: !isSending)).EndRequest();
         Repeat(Capacity, () => BeginRequest("busy"));
         Assert.Empty(_closed);
     }
@@ -112,6 +114,66 @@ public sealed class ConnectionLimitTests
         Exhaust(_memory.Downloads);
         Exhaust(_memory.LargeRequests);
         Repeat(10, Sweep);
+        Assert.Equal(["upload"], _closed);
+    }
+
+    [Fact]
+    public void An_upload_whose_bytes_are_waiting_in_the_kernel_is_not_stalled()
+    {
+        ConnectionSlot upload = BeginRequest("upload", () => new(1, HasUnsentBytes: false, HasUnreadBytes: true));
+        upload.HeldShare = _memory.LargeRequests;
+        upload.IsWaitingForBody = true;
+        Exhaust(_memory.LargeRequests);
+        Repeat(10, Sweep);
+        Assert.Empty(_closed);
+    }
+
+    /// <summary>The kernel drops every packet during the wait, so the client's next attempt comes when TCP's backoff has passed.</summary>
+    [Fact]
+    public void An_upload_that_has_waited_for_memory_survives_the_backoff_of_its_client()
+    {
+        Exhaust(_memory.LargeRequests);
+        for (int waitSeconds = 1; waitSeconds <= 15; waitSeconds++)
+        {
+            ConnectionProgress progress = new(1 << 20, HasUnsentBytes: false, HasUnreadBytes: true);
+            using ConnectionSlot upload = BeginRequest($"after {waitSeconds} s", () => progress);
+            Repeat(waitSeconds, Sweep);
+            upload.HeldShare = _memory.LargeRequests;
+            upload.IsWaitingForBody = true;
+            progress = progress with { HasUnreadBytes = false };
+            Repeat(waitSeconds + 2, Sweep);
+            Assert.Empty(_closed);
+
+            // Once the client has resumed, the wait excuses nothing.
+            progress = progress with { MovedBytes = 2 << 20 };
+            Repeat(3, Sweep);
+            Assert.Single(_closed);
+            _closed.Clear();
+        }
+    }
+
+    [Theory]
+    [InlineData(true, true, 14)]
+    [InlineData(true, false, 3)]
+    [InlineData(false, true, 3)]
+    public void A_client_that_never_resumes_gets_more_time_only_as_a_user_whose_bytes_had_to_wait(bool isUser, bool hasSent, int seconds)
+    {
+        Exhaust(_memory.LargeRequests);
+        ConnectionProgress progress = new(1 << 20, HasUnsentBytes: false, HasUnreadBytes: hasSent);
+        ConnectionSlot upload = Connect("upload", progress: () => progress)!;
+        upload.BeginRequest();
+        if (isUser)
+        {
+            upload.NoteAuthenticated();
+        }
+
+        Repeat(10, Sweep);
+        upload.HeldShare = _memory.LargeRequests;
+        upload.IsWaitingForBody = true;
+        progress = progress with { HasUnreadBytes = false };
+        Repeat(seconds - 1, Sweep);
+        Assert.Empty(_closed);
+        Sweep();
         Assert.Equal(["upload"], _closed);
     }
 
