@@ -73,6 +73,11 @@ internal sealed class DeviceScheduler
 
     private long DataLoad => _reads.Load + _writes.Load + _background.Load;
 
+    private bool IsBackgroundOwed =>
+        !_diskTime.IsBackgroundAhead && _background.Load < Math.Max(_diskTime.Depth, _reads.Load + _writes.Load);
+
+    private bool AreWritesOwed => !_reads.IsActive || (_writes.IsActive && !_diskTime.AreWritesAhead);
+
     /// <summary>Returns the scheduler of the disks below a folder. It blocks while the device hangs.</summary>
     public static DeviceScheduler For(string folder) => BlockDevices.Find(folder) is { } location
         ? Devices.GetOrAdd(string.Join(' ', location.Disks), static _ => new DeviceScheduler(TimeProvider.System))
@@ -202,18 +207,28 @@ internal sealed class DeviceScheduler
         }
 
         // All lanes fill the same depth. If the load rose and fell with their turns, they would pay different prices.
-        bool isSlow = Seeks.IsSlow;
-        bool hasRoom = DataLoad < ComputeDepth();
-        bool isBackgroundOwed = !_diskTime.IsBackgroundAhead
-            && _background.Load < Math.Max(_diskTime.Depth, _reads.Load + _writes.Load);
-        bool areWritesOwed = !_reads.IsActive || (_writes.IsActive && !_diskTime.AreWritesAhead);
-        LaneQueue first = areWritesOwed ? _writes : _reads;
-        LaneQueue second = areWritesOwed ? _reads : _writes;
-        return IsReady(_background, isBackgroundOwed && (hasRoom || !isSlow)) ? _background
-            : IsReady(first, hasRoom || !isSlow || first.Load == 0) ? first
-            : IsReady(second, hasRoom || !isSlow) ? second
-            : IsReady(_background, DataLoad + _immediate.Load < ComputeSpareDepth()) ? _background
-            : null;
+        bool hasRoom = !Seeks.IsSlow || DataLoad < ComputeDepth();
+
+        // Background work goes first while it has had less than its share.
+        if (IsReady(_background, hasRoom && IsBackgroundOwed))
+        {
+            return _background;
+        }
+
+        // Of reads and writes, the lane that is owed time may always have one call running, even in a full queue.
+        (LaneQueue owed, LaneQueue ahead) = AreWritesOwed ? (_writes, _reads) : (_reads, _writes);
+        if (IsReady(owed, hasRoom || owed.Load == 0))
+        {
+            return owed;
+        }
+
+        if (IsReady(ahead, hasRoom))
+        {
+            return ahead;
+        }
+
+        // Beyond its share, background work gets only the time that clients leave unused.
+        return IsReady(_background, DataLoad + _immediate.Load < ComputeSpareDepth()) ? _background : null;
     }
 
     // A deep queue lets the disk reorder more. But it delays the log, and background work that has few calls.
