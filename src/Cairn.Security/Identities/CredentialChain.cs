@@ -141,21 +141,23 @@ public sealed class CredentialChain
     /// <summary>Returns a source as it is now, and until when it is active.</summary>
     internal (CredentialSource Source, DateTimeOffset Until) Find(string name)
     {
-        (string? Id, long Generation, bool IsEnabled, DateTimeOffset? Expires) found = name.Split('/', 3) switch
+        SourceName source = SourceName.Parse(name);
+        return source.Kind switch
         {
-            [_] => State.Users.TryGetValue(name, out UserRecord? user)
-                ? (user.Id, user.Generation, !user.IsDisabled, user.Expires)
-                : default,
-            ["", "key", var accessKey] => State.AccessKeys.TryGetValue(accessKey, out AccessKeyRecord? key)
-                ? (key.Id, key.Generation, !key.IsDisabled, key.Expires)
-                : default,
-            ["role", var own] when State.Roles.TryGetValue(own, out RoleRecord? role) =>
-                (role.Id, role.Generation, true, null),
-            ["", "account"] => (null, State.Account?.Generation ?? 0, State.Account is { IsDisabled: false }, null),
-            ["", var kind, _] => (null, 0, Settings.Has(kind, name), null),
-            _ => (null, State.Generations.GetValueOrDefault(name), true, null),
+            SourceKind.User when State.Users.TryGetValue(source.Name, out UserRecord? user) =>
+                (new(name, user.Id, user.Generation), ComputeEnd(!user.IsDisabled, user.Expires)),
+            SourceKind.AccessKey when State.AccessKeys.TryGetValue(source.Name, out AccessKeyRecord? key) =>
+                (new(name, key.Id, key.Generation), ComputeEnd(!key.IsDisabled, key.Expires)),
+            SourceKind.Role when State.Roles.TryGetValue(source.Name, out RoleRecord? role) =>
+                (new(name, role.Id, role.Generation), Never),
+            SourceKind.Account when State.Account is { } account =>
+                (new(name, null, account.Generation), ComputeEnd(!account.IsDisabled)),
+            SourceKind.Setting => (new(name, null, 0), ComputeEnd(Settings.Has(source.Name, name))),
+
+            // A session of a removed role ends because the role's ID no longer matches.
+            SourceKind.Role or SourceKind.Unrecorded => (new(name, null, State.Generations.GetValueOrDefault(name)), Never),
+            _ => (new(name, null, 0), Ended),
         };
-        return (new(name, found.Id, found.Generation), found.IsEnabled ? found.Expires ?? Never : Ended);
     }
 
     /// <summary>Earlier releases revoke root and root's keys by their bare names, and enforce such entries.</summary>
@@ -169,6 +171,8 @@ public sealed class CredentialChain
         return SourceNames.FindKey(source) is { } key
             && State.AccessKeys.GetValueOrDefault(key) is { Owner: "" } && !State.Users.ContainsKey(key) ? key : source;
     }
+
+    private static DateTimeOffset ComputeEnd(bool isEnabled, DateTimeOffset? expires = null) => isEnabled ? expires ?? Never : Ended;
 
     private bool IsRevoked(string source, long revocation) =>
         State.IsRevoked(source, revocation) || State.IsRevoked(GetRevocationName(source), revocation);

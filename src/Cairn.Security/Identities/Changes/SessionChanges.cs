@@ -66,21 +66,22 @@ public static class SessionChanges
 
         // A plain counter would repeat after an older node has dropped it, or if two sites advance it concurrently.
         long next = Math.Max(edit.Before.Chain.Find(source).Source.Generation + 1, edit.Now.ToUnixTimeMilliseconds());
-        switch (source.Split('/', 3))
+        (SourceKind kind, string name) = SourceName.Parse(source);
+        switch (kind)
         {
-            case [_] when state.Users.TryGetValue(source, out UserRecord? user):
-                state.Users[source] = user with { Generation = next };
+            case SourceKind.User when state.Users.TryGetValue(name, out UserRecord? user):
+                state.Users[name] = user with { Generation = next };
                 break;
-            case ["", "key", var name] when state.AccessKeys.TryGetValue(name, out AccessKeyRecord? key):
+            case SourceKind.AccessKey when state.AccessKeys.TryGetValue(name, out AccessKeyRecord? key):
                 state.AccessKeys[name] = key with { Generation = next };
                 break;
-            case ["role", var name] when state.Roles.TryGetValue(name, out RoleRecord? role):
+            case SourceKind.Role when state.Roles.TryGetValue(name, out RoleRecord? role):
                 state.Roles[name] = role with { Generation = next };
                 break;
-            case ["", "account"] when state.Account is { } account:
+            case SourceKind.Account when state.Account is { } account:
                 state.Account = account with { Generation = next };
                 break;
-            case [_, _] or [not "", _, _]:
+            case SourceKind.Role or SourceKind.Account or SourceKind.Unrecorded:
                 state.Generations[source] = next;
                 break;
         }

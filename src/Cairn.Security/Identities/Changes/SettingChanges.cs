@@ -14,7 +14,7 @@ internal static class SettingChanges
     public static string? Describe(IdentityDirectory directory)
     {
         IEnumerable<string> changed = FindChanged(directory.State.Settings, directory.Chain.Settings.Recordable);
-        string kinds = string.Join(", ", changed.Select(source => source.Split('/')[1]).Distinct());
+        string kinds = string.Join(", ", changed.Select(source => SourceName.Parse(source).Name).Distinct());
         return kinds.Length == 0
             ? null
             : $"This node's sign-in settings differ from the previous ones ({kinds}). Sessions and share links that "
