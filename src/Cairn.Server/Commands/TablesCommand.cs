@@ -78,6 +78,7 @@ internal static class TablesCommand
                 Connections = limits.Connections,
                 Sources = new(KafkaTopicReader.Open, new DerivedSourceSecrets(model, new SystemEntropy())),
             };
+            limits.ReportTo(parts.Resources);
             return problems.Count > 0 ? ExitCodes.Usage : await TableProcess.RunAsync(parts, audit);
         }
         catch (Exception failure) when (failure is IOException or CertificateException)

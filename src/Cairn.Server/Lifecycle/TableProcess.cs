@@ -21,7 +21,8 @@ public static class TableProcess
     public static async Task<int> RunAsync(TableHostParts parts, AuditOptions? auditing)
     {
         using StopSignals signals = new();
-        await using AuditLog? audit = AuditLog.Open(auditing, TimeProvider.System, parts.Logs.CreateLogger("Cairn.Audit"));
+        await using AuditLog? audit =
+            AuditLog.Open(auditing, TimeProvider.System, parts.Logs.CreateLogger("Cairn.Audit"), parts.Resources);
         await using TableHost host = new(parts);
         if (audit is not null)
         {

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Cairn.Primitives.Resources;
 using Cairn.Tables;
 using Cairn.Tables.Log;
 using Cairn.Tables.Service;
@@ -34,6 +35,11 @@ internal sealed class NodeCalls(TableService service, ServiceModel model, NodeHe
             details[step.Key] = $"failing: {string.Join(", ", step.Select(table => table.Cause).Distinct().Order(StringComparer.Ordinal))}";
         }
 
+        foreach (ResourceShortage shortage in health.FindShortages().OrderBy(found => found.IsExhausted))
+        {
+            details[shortage.Resource] = shortage.IsExhausted ? "exhausted" : "low";
+        }
+
         return new(problem is null ? Healthy : "unhealthy", DateTimeOffset.UtcNow, Version, details);
     }
 
@@ -45,7 +51,8 @@ internal sealed class NodeCalls(TableService service, ServiceModel model, NodeHe
                 node.Id, node.IsRunning ? "running" : "stopped", "primary", node.Address, node.LastSeen.ToUnixTimeSeconds())),
         ];
         LogBacklog log = service.Backlog;
-        return new(DateTimeOffset.UtcNow, nodes, nodes.Length, model.IsOpen ? [OpenWarning] : [])
+        string[] shortages = [.. health.FindShortages().Select(shortage => shortage.Message)];
+        return new(DateTimeOffset.UtcNow, nodes, nodes.Length, model.IsOpen ? [OpenWarning, .. shortages] : shortages)
         {
             BufferStats = new()
             {

@@ -1,3 +1,4 @@
+using Cairn.Primitives.Resources;
 using Cairn.Primitives.Scheduling;
 using Cairn.Tables;
 using Cairn.Tables.Nodes;
@@ -8,7 +9,7 @@ namespace Cairn.TablesApi.Calls;
 
 /// <summary>Whether this node wants requests for tables.</summary>
 /// <remarks>Anybody may ask, so one look at the store answers all who ask within a second.</remarks>
-internal sealed class NodeHealth(TableService service)
+internal sealed class NodeHealth(TableService service, NodeResources resources)
 {
     private static readonly TimeSpan Reuse = TimeSpan.FromSeconds(1);
 
@@ -33,6 +34,8 @@ internal sealed class NodeHealth(TableService service)
     public void NoteStarted() => _isStarted = true;
 
     public void Leave() => _isLeaving = true;
+
+    public IReadOnlyList<ResourceShortage> FindShortages() => resources.FindShortages();
 
     /// <summary>No operation may use a store that has not passed its test.</summary>
     /// <exception cref="TableException">The operation has to wait for that.</exception>

@@ -102,7 +102,8 @@ public sealed class TableHost : IAsyncDisposable
             metrics.CountFailure();
             Log.StepFailed(logger, failure is TableException ? null : failure, step, failure.Message);
         };
-        _calls = new TableCalls(service, Store, _model, new NodeHealth(service) { Obstacle = FindObstacle(parts.Memory.Limit) }, metrics)
+        NodeHealth health = new(service, parts.Resources) { Obstacle = FindObstacle(parts.Memory.Limit) };
+        _calls = new TableCalls(service, Store, _model, health, metrics)
         {
             Gate = _gate,
             Loads = new LoadCalls(service, new FileImport(service, _engine), _engine, metrics),

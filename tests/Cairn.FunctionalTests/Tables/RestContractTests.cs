@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.Primitives.Resources;
 using Cairn.TablesApi.Hosting;
 using Cairn.TablesApi.Rest;
 using Xunit;
@@ -203,6 +204,22 @@ public sealed class RestContractTests(S3Server server)
         JsonNode fields = paths["/data"]!["post"]!["requestBody"]!["content"]!["application/json"]!["schema"]!["properties"]!;
         Assert.Equal("object", (string?)fields["payload"]!["type"]);
         Assert.DoesNotContain("$ref", paths.ToJsonString());
+    }
+
+    [Fact]
+    public async Task Health_names_a_scarce_resource_and_the_status_gives_the_remedy()
+    {
+        NodeResources resources = new();
+        await using TestTables node = await TestTables.StartAsync(server, change: parts => parts with { Resources = resources });
+        Assert.Null((await node.CallAsync("GET /api/v1/health"))["details"]!["connections"]);
+
+        resources.Add(() => new ResourceShortage("connections", "Find the client.", IsExhausted: true));
+        resources.Add(() => new ResourceShortage("descriptors", "Raise the limit.", IsExhausted: false));
+
+        JsonNode details = (await node.CallAsync("GET /api/v1/health"))["details"]!;
+        Assert.Equal(("exhausted", "low"), ((string?)details["connections"], (string?)details["descriptors"]));
+        JsonArray warnings = (await node.CallAsync("GET /api/v1/status"))["warnings"]!.AsArray();
+        Assert.Equal(["Find the client.", "Raise the limit."], warnings.Select(warning => (string?)warning));
     }
 
     [Fact]
