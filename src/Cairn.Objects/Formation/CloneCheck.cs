@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Cairn.Cluster.Transport;
 using Cairn.Drives.Bays;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Snapshots;
+using Cairn.Objects.RestoredDrives;
 using Cairn.Primitives.Remedies;
 
 namespace Cairn.Objects.Formation;

@@ -6,7 +6,7 @@ using Cairn.Drives.Os;
 using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Snapshots;
+using Cairn.Objects.RestoredDrives;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Formation;

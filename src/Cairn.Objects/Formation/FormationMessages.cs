@@ -4,7 +4,7 @@ using Cairn.Cluster.Transport;
 using Cairn.Drives;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Snapshots;
+using Cairn.Objects.RestoredDrives;
 using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 

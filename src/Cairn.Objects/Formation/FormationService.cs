@@ -3,7 +3,7 @@ using Cairn.Cluster.Transport;
 using Cairn.Drives.Bays;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
-using Cairn.Objects.Snapshots;
+using Cairn.Objects.RestoredDrives;
 
 namespace Cairn.Objects.Formation;
 

@@ -2,7 +2,7 @@ using Cairn.Cluster.Agreement;
 using Cairn.Cluster.Transport;
 using Cairn.Objects.Caching;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Snapshots;
+using Cairn.Objects.RestoredDrives;
 using Cairn.Primitives.Remedies;
 
 namespace Cairn.Objects.Formation;

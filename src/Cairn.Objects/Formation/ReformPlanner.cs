@@ -1,6 +1,6 @@
 using Cairn.Cluster.Agreement;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Snapshots;
+using Cairn.Objects.RestoredDrives;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Formation;

@@ -10,7 +10,7 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Jobs;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
-using Cairn.Objects.Snapshots;
+using Cairn.Objects.RestoredDrives;
 using Cairn.Objects.Store;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Remedies;

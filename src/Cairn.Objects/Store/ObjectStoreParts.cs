@@ -6,7 +6,7 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Snapshots;
+using Cairn.Objects.RestoredDrives;
 using Cairn.Primitives.Ids;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;

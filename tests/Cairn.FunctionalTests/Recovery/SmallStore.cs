@@ -9,15 +9,15 @@ using Cairn.Hosting;
 using Cairn.Http.Hosting;
 using Cairn.Objects.Backups;
 using Cairn.Objects.Engine;
-using Cairn.Recovery;
-using Cairn.Recovery.Format;
-using Cairn.Recovery.Restoring;
-using Cairn.Recovery.Saving;
-using Cairn.Recovery.Schedule;
 using Cairn.S3.Settings;
 using Cairn.Security.Keys;
 using Cairn.Server.Composition;
 using Cairn.Server.Options;
+using Cairn.StoreBackup;
+using Cairn.StoreBackup.Format;
+using Cairn.StoreBackup.Restoring;
+using Cairn.StoreBackup.Saving;
+using Cairn.StoreBackup.Schedule;
 using Cairn.TablesApi.Stores;
 using Cairn.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -93,7 +93,7 @@ internal sealed class SmallStore(ApiParts parts, Uri address, IAsyncDisposable[]
         BackupRun previous = await archive.FindNewestRunAsync(Token) ?? BackupRun.None;
         previous = await new StoreRepair(Parts, progress).RunAsync(archive, previous, Token);
         CatalogUpdate update = new(Parts, archive, previous, progress) { CheckpointBytes = checkpointBytes };
-        await new StoreBackup(Parts, update, progress).RunAsync(Token);
+        await new StoreCapture(Parts, update, progress).RunAsync(Token);
         return progress;
     }
 

@@ -12,11 +12,11 @@ using Cairn.Objects.Backups;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
-using Cairn.Recovery;
-using Cairn.Recovery.Format;
-using Cairn.Recovery.Restoring;
-using Cairn.Recovery.Saving;
-using Cairn.Recovery.Schedule;
+using Cairn.StoreBackup;
+using Cairn.StoreBackup.Format;
+using Cairn.StoreBackup.Restoring;
+using Cairn.StoreBackup.Saving;
+using Cairn.StoreBackup.Schedule;
 using Cairn.TestSupport.Simulation;
 using Microsoft.Extensions.Logging;
 using Xunit;
@@ -132,7 +132,7 @@ public sealed class StoreBackupTests : IAsyncLifetime
     {
         RecoveryNode wrong = _old.Parts with { Environment = _old.Parts.Environment with { Time = new NextMonth() } };
         BackupProgress progress = wrong.CreateProgress();
-        await new StoreBackup(wrong, new CatalogUpdate(wrong, _archive, BackupRun.None, progress), progress).RunAsync(Token);
+        await new StoreCapture(wrong, new CatalogUpdate(wrong, _archive, BackupRun.None, progress), progress).RunAsync(Token);
         await _old.PutAsync("abc", "second");
         await _old.BackUpAsync(_archive);
         (DateTimeOffset then, List<string> before) = (DateTimeOffset.UtcNow, await _old.DescribeAsync());

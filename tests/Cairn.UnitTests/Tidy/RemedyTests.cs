@@ -25,7 +25,7 @@ public sealed partial class RemedyTests
         ("src/Cairn.Migration/", ["migrate"]),
         ("src/Cairn.MinioDrives/", ["server"]),
         ("src/Cairn.Backup/", ["backup", "server"]),
-        ("src/Cairn.Recovery/", ["server"]),
+        ("src/Cairn.StoreBackup/", ["server"]),
         ("src/Cairn.Server/Conversion/", ["server", "drive"]),
     ];
 
