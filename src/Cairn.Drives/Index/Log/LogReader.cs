@@ -98,13 +98,14 @@ internal sealed class LogReader(NumberedFiles files, bool skipsBadSectors = fals
                 _lost.Add(new LostRecords(File: null, record.Sequence - _nextSequence));
             }
 
-            int size = isHeader ? LogRecord.HeaderSize + record.PayloadLength : read;
+            long claimedSize = isHeader ? (long)LogRecord.HeaderSize + record.PayloadLength : read;
+            int size = (int)Math.Min(claimedSize, length - offset);
             PooledBuffer<byte> bytes = BufferPool.Rent(size);
             header.AsSpan(0, read).CopyTo(bytes.Span);
             int found = read + Fill(file, offset + read, bytes.Span[read..size]);
             if (!isHeader || !IsReadable(number, offset, record, bytes.Span[..found]))
             {
-                bool isShort = found < size || read < LogRecord.HeaderSize;
+                bool isShort = found < claimedSize || read < LogRecord.HeaderSize;
                 bool mayBeTorn = isLast && (isShort || LogSectors.HasEmptySector(bytes.Span[..found], offset));
                 bytes.Dispose();
                 byte[] rest = new byte[length - offset];

@@ -83,6 +83,7 @@ internal readonly record struct LogRecord(long Sequence, int PayloadLength, ulon
         record = default;
         if (bytes.Length < HeaderSize
             || !bytes.StartsWith(Magic)
+            || BinaryPrimitives.ReadInt32LittleEndian(bytes[LengthOffset..]) < 0
             || BinaryPrimitives.ReadUInt32LittleEndian(bytes[HeaderChecksumOffset..])
                 != Crc32C.Compute(bytes[..HeaderChecksumOffset]))
         {

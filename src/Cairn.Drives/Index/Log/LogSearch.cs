@@ -60,7 +60,7 @@ internal static class LogSearch
     }
 
     private static LogRecord? ReadHeader(ReadOnlySpan<byte> bytes) =>
-        LogRecord.TryReadHeader(bytes, out LogRecord record) && record is { PayloadLength: >= 0, Sequence: >= 0 } ? record : null;
+        LogRecord.TryReadHeader(bytes, out LogRecord record) && record.Sequence >= 0 ? record : null;
 
     private static int FindEnd(ReadOnlySpan<byte> rest, int start, LogRecord record) =>
         (int)Math.Min(rest.Length, (long)start + LogRecord.HeaderSize + record.PayloadLength);

@@ -37,6 +37,12 @@ internal sealed class PackReader(IReadOnlyDictionary<long, string> paths) : IDis
             _number = place.Pack;
         }
 
+        // The location may come from a damaged table, and has no checksum of its own.
+        if (place.Offset < 0 || place.Length < 0 || place.Offset > RandomAccess.GetLength(_file) - place.Length)
+        {
+            return null;
+        }
+
         byte[] value = new byte[place.Length];
         return DamagedFile.Fill(_file, place.Offset, value) == value.Length ? value : null;
     }
