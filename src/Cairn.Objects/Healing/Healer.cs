@@ -160,9 +160,15 @@ internal sealed class Healer
     private async Task HealLaterAsync(DriveHandle drive, CancellationToken stopping)
     {
         // One that is set aside would miss the repair, too. One that goes meanwhile is healed by its node when it is back.
+        TimeProvider time = _engine.Environment.Time;
         do
         {
-            await Task.Delay(_options.MissedDelay, _engine.Environment.Time, stopping);
+            await Task.Delay(_options.MissedDelay, time, stopping);
+            long started = time.GetTimestamp();
+            if (drive.Timing.Ejection.NeedsProbe && await drive.ProbeWritesAsync().WaitAsync(stopping))
+            {
+                drive.Timing.Ejection.NoteProbe(time.GetElapsedTime(started));
+            }
         }
         while (drive.Timing.IsAside && drive.State != DriveState.Offline);
 

@@ -381,8 +381,7 @@ internal sealed class Recoder(StoreEngine engine)
     {
         foreach (DriveReplica member in engine.PartitionOf(key).Drives.SelectMany(replica => replica.Members))
         {
-            MissedWrite nothing = new(LateWrites.Mark, key, VersionId.Null, Ballot.Zero);
-            if (member.Drive.Timing.IsAside && await member.Drive.ClearMissedAsync([nothing]) != DriveFault.None)
+            if (member.Drive.Timing.IsAside && !await member.Drive.ProbeWritesAsync())
             {
                 return true;
             }

@@ -12,7 +12,7 @@ internal sealed class ChaosVerdicts(ChaosCluster cluster, ChaosHistory history)
 {
     private const string Well = "well";
 
-    // A drive that lags repeatedly is quarantined for up to ten minutes, and is healed only afterward.
+    // A drive that crawls repeatedly is quarantined for up to ten minutes, and is healed only afterward.
     private static readonly TimeSpan RecoveryLimit = TimeSpan.FromMinutes(12);
     private static readonly TimeSpan ReportLimit = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RemarkInterval = TimeSpan.FromMinutes(1);

@@ -13,7 +13,8 @@ namespace Cairn.Objects.Engine.Quorum;
 /// (1) Observe five separate silences with no response between them, and no progress with other calls either.
 /// Alternatively, observe five times in a row that the drive crawls (CrawlRule), because uploads do wait for it.
 /// (2) Quarantine the drive for half a minute.
-/// (3) If the drive is late again soon afterward, double the quarantine, up to ten minutes.
+/// (3) If the drive is late again soon afterward, double the quarantine, up to ten minutes. After the first half minute,
+/// a prompt response to a probe ends it, unless the drive crawls, which a probe would not show.
 /// (4) After the quarantine, the drive is healthy again once it responds in time to the kind of call with which it was
 /// late.
 /// A node that has just restarted is briefly slow while it compiles code, so that period is ignored.
@@ -35,6 +36,9 @@ internal sealed class DriveEjection(TimeProvider time)
 
     private static readonly Backoff Ejections = new(TimeSpan.FromSeconds(30), TimeSpan.FromMinutes(10));
 
+    // This allows for a sync of a busy disk and for a round trip between regions.
+    private static readonly TimeSpan MaxProbeTime = TimeSpan.FromSeconds(1);
+
     // A restarted node that was quarantined at once would miss writes for half a minute, and a rolling restart would
     // have to wait for that at each node.
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(10);
@@ -44,6 +48,7 @@ internal sealed class DriveEjection(TimeProvider time)
     private readonly Streak _writes = new();
     private readonly Streak _crawls = new();
     private long _asideUntil;
+    private long _probedFrom;
     private long _coldUntil;
     private long _busyUntil;
     private TimeSpan _pause;
@@ -57,6 +62,9 @@ internal sealed class DriveEjection(TimeProvider time)
     public bool IsOut => _isOut;
 
     public bool IsAside => Volatile.Read(ref _asideUntil) is var until && until != 0 && time.GetTimestamp() < until;
+
+    /// <summary>The quarantine has been extended, and would end if the drive proved that it works.</summary>
+    public bool NeedsProbe => IsAside && time.GetTimestamp() >= Volatile.Read(ref _probedFrom);
 
     /// <summary>The remaining time of the quarantine, or zero if the drive is not quarantined.</summary>
     public TimeSpan Rest
@@ -98,6 +106,18 @@ internal sealed class DriveEjection(TimeProvider time)
     /// <summary>Records that the drive writes shards at an acceptable pace.</summary>
     public void EndCrawl() => _crawls.End();
 
+    /// <summary>Records that the drive has completed a write that served as a probe.</summary>
+    public void NoteProbe(TimeSpan duration)
+    {
+        lock (_gate)
+        {
+            if (NeedsProbe && duration < MaxProbeTime) // (3)
+            {
+                Volatile.Write(ref _asideUntil, time.GetTimestamp());
+            }
+        }
+    }
+
     private void Observe(Streak streak, TimeSpan gap, bool isWrite, bool hasProgress)
     {
         long now = time.GetTimestamp();
@@ -116,7 +136,7 @@ internal sealed class DriveEjection(TimeProvider time)
 
             if (streak.Lates >= LatesBeforeAside && !hasProgress) // (1)
             {
-                SetAside(now);
+                SetAside(now, isCrawling: streak == _crawls);
                 isNews = !_isOut;
                 _isOut = true;
                 _isOutByWrites = isWrite;
@@ -167,7 +187,7 @@ internal sealed class DriveEjection(TimeProvider time)
         OutChanged();
     }
 
-    private void SetAside(long now)
+    private void SetAside(long now, bool isCrawling)
     {
         // (3) Start over with the shortest quarantine if the drive has been healthy for as long as the last one took.
         bool isRelapse = _pause > TimeSpan.Zero && time.GetElapsedTime(_asideUntil, now) < _pause;
@@ -175,6 +195,7 @@ internal sealed class DriveEjection(TimeProvider time)
         _reads.End();
         _writes.End();
         _crawls.End();
+        Volatile.Write(ref _probedFrom, After(now, isCrawling ? _pause : Ejections.First));
         Volatile.Write(ref _asideUntil, After(now, _pause)); // (2)
     }
 

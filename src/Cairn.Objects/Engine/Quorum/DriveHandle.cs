@@ -208,6 +208,13 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
             ? Guard(drive.ListMissedAsync(missing, after, limit, timing.Deadline()), DriveCall.List)
             : Absent<IReadOnlyList<MissedWrite>>();
 
+    /// <summary>Returns whether the drive completes a write that changes nothing.</summary>
+    public async Task<bool> ProbeWritesAsync()
+    {
+        RegisterKey unused = RegisterKey.Of(RegisterSpace.Documents, default, "probe"u8);
+        return await ClearMissedAsync([new(LateWrites.Mark, unused, VersionId.Null, Ballot.Zero)]) == DriveFault.None;
+    }
+
     public ValueTask<DriveFault> ClearMissedAsync(IReadOnlyList<MissedWrite> repaired)
     {
         // End the rests before the rows vote again, so that any later loss starts a new rest.

@@ -126,6 +126,35 @@ public sealed class DriveEjectionTests
     });
 
     [Fact]
+    public void Only_a_prompt_probe_after_the_first_half_minute_ends_a_quarantine() => RunAsync(async (store, ejection) =>
+    {
+        await NoteLateAsync(store, ejection, 5);
+        await store.DelayAsync(ejection.Rest);
+        await NoteLateAsync(store, ejection, 5);
+        ejection.NoteProbe(TimeSpan.Zero);
+        await store.DelayAsync(TimeSpan.FromSeconds(31));
+        ejection.NoteProbe(TimeSpan.FromSeconds(2));
+        Assert.True(ejection.IsAside);
+        ejection.NoteProbe(TimeSpan.FromMilliseconds(200));
+        Assert.Equal((false, true), (ejection.IsAside, ejection.IsOut));
+    });
+
+    [Fact]
+    public void No_probe_ends_the_quarantine_of_a_drive_that_crawls() => RunAsync(async (store, ejection) =>
+    {
+        await NoteLateAsync(store, ejection, 5);
+        while (ejection.Rest < TimeSpan.FromSeconds(40))
+        {
+            await store.DelayAsync(TimeSpan.FromSeconds(1));
+            ejection.NoteCrawl();
+        }
+
+        await store.DelayAsync(TimeSpan.FromSeconds(31));
+        ejection.NoteProbe(TimeSpan.Zero);
+        Assert.True(ejection.IsAside);
+    });
+
+    [Fact]
     public void Drive_is_told_of_once_and_again_when_it_answers_in_time_what_it_was_late_with() => RunAsync(async (store, ejection) =>
     {
         List<bool> told = [];
