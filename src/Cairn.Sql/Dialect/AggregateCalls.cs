@@ -34,9 +34,6 @@ internal sealed class AggregateCalls(Translation translation, CallClauses clause
 
     private Term? ApplyRule(string name, Term[] arguments) => (name, arguments) switch
     {
-        // DuckDB subtracts the start of the frame from its end.
-        ("count" or "count_star", _) when clauses.HasDistances =>
-            new Term($"greatest(0, {Call(name, Kind.Int8, arguments)})", Kind.Int8),
         ("count" or "count_star" or "row_number" or "rank" or "dense_rank", _) => Call(name, Kind.Int8, arguments),
         ("ntile", [var count]) => Tile(count),
         ("bool_and" or "bool_or", [{ Kind: Kind.Bool } condition]) => Call(name, Kind.Bool, condition),

@@ -18,7 +18,6 @@ internal sealed class CallClauses
         Term Translate(JsonNode node) => translation.Expressions.Translate(node, scope);
         _isWindow = call.Text("class") == "WINDOW";
         IsDistinct = call.Flag("distinct");
-        HasDistances = call["start_expr"] is not null && call["end_expr"] is not null;
         JsonNode[] orders = _isWindow ? call.Items("arg_orders") : call["order_bys"].Items("orders");
         Term[] keys = [.. orders.Select(order => Translate(order["expression"]!))];
 
@@ -45,9 +44,6 @@ internal sealed class CallClauses
     }
 
     public bool IsDistinct { get; }
-
-    /// <summary>Both bounds of the frame have a distance, so it can end before it starts.</summary>
-    public bool HasDistances { get; }
 
     /// <summary>The first key of the call's own ORDER BY is descending.</summary>
     public bool IsDescending { get; }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
@@ -8,7 +9,7 @@ namespace Cairn.Sql.Planning;
 /// <remarks>
 /// Purpose: DuckDB takes PARTITION BY a, a and PARTITION BY a, b for the same partitions, because they have equally
 /// many keys and each key of the first is in the second. It also drops the ORDER BY of an aggregate with DISTINCT if
-/// the ORDER BY of its window begins in the same way.
+/// the ORDER BY of its window begins in the same way. If a frame ends before it starts, its size is negative.
 /// </remarks>
 internal static class WindowCheck
 {
@@ -23,6 +24,12 @@ internal static class WindowCheck
                 "With their own ORDER BY, lead and lag need a frame that includes the current row. Widen the frame.");
         }
 
+        if (windows.Exists(RanksInReversedFrame))
+        {
+            throw TableException.NotSupported(
+                "With its own ORDER BY, a ranking function needs a frame that starts before it ends. Swap the bounds.");
+        }
+
         JsonArray[] similar =
         [
             .. windows.Select(window => window["partitions"]!.AsArray())
@@ -31,7 +38,50 @@ internal static class WindowCheck
                 .SelectMany(lists => lists),
         ];
         return (losesOrder || similar.Any(HasRepeatedKey) ? QueryTraits.ConfusedWindows : QueryTraits.None)
-            | (similar.Length > 0 ? QueryTraits.SimilarPartitions : QueryTraits.None);
+            | (similar.Length > 0 ? QueryTraits.SimilarPartitions : QueryTraits.None)
+            | (windows.Exists(MayCountReversedFrame) ? QueryTraits.ReversedCount : QueryTraits.None);
+    }
+
+    private static bool MayCountReversedFrame(JsonObject window) =>
+        window.Field("function_name") is "count" or "count_star" && window["children"] is JsonArray { Count: 0 }
+        && IsReversed(window) != false;
+
+    private static bool RanksInReversedFrame(JsonObject window) =>
+        window.Field("type") is "WINDOW_ROW_NUMBER" or "WINDOW_RANK" or "WINDOW_PERCENT_RANK" or "WINDOW_CUME_DIST" or "WINDOW_NTILE"
+        && window["arg_orders"] is JsonArray { Count: > 0 } && IsReversed(window) == true;
+
+    /// <summary>Returns whether the frame ends before it starts, or null if that depends on a computed distance.</summary>
+    private static bool? IsReversed(JsonObject window)
+    {
+        (double earliestStart, double latestStart) = LocateBound(window.Field("start"), window["start_expr"]);
+        (double earliestEnd, double latestEnd) = LocateBound(window.Field("end"), window["end_expr"]);
+        if (latestStart <= earliestEnd)
+        {
+            return false;
+        }
+
+        return earliestStart > latestEnd ? true : null;
+    }
+
+    /// <summary>Returns where a bound of a frame can lie, relative to the current row.</summary>
+    private static (double Earliest, double Latest) LocateBound(string bound, JsonNode? distance)
+    {
+        double sign = bound.Contains("PRECEDING", StringComparison.Ordinal) ? -1 : 1;
+        if (distance is null)
+        {
+            double place = bound.StartsWith("UNBOUNDED", StringComparison.Ordinal) ? sign * double.PositiveInfinity : 0;
+            return (place, place);
+        }
+
+        if (distance.Field("class") == "CONSTANT" && distance["value"]!["type"].Field("id") is "INTEGER" or "BIGINT"
+            && long.TryParse(distance["value"].Field("value"), CultureInfo.InvariantCulture, out long count))
+        {
+            return (sign * count, sign * count);
+        }
+
+        // Only RANGE refuses a negative distance.
+        bool isRange = bound.EndsWith("RANGE", StringComparison.Ordinal);
+        return (isRange && sign > 0 ? 0 : double.NegativeInfinity, isRange && sign < 0 ? 0 : double.PositiveInfinity);
     }
 
     private static bool MayShiftOutsideFrame(JsonObject window) =>

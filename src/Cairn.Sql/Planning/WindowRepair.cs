@@ -3,19 +3,40 @@ using Cairn.Tables.Parsing;
 
 namespace Cairn.Sql.Planning;
 
-/// <summary>Adds keys without an effect to windows, so that DuckDB tells their lists apart.</summary>
+/// <summary>Gives windows an equivalent form that DuckDB computes correctly.</summary>
 /// <remarks>
 /// Invariant: the result is a statement like any other, which has yet to pass the safety check.
 /// See: <see cref="WindowCheck"/>, which decides whether a statement needs this.
 /// </remarks>
 internal static class WindowRepair
 {
-    public static ParsedSql Rewrite(ParsedSql sql)
+    /// <summary>Replaces count(*), which subtracts the start of its frame from the end, with count(1), which counts.</summary>
+    public static ParsedSql CountRows(ParsedSql sql)
+    {
+        SqlEdits edits = new();
+        foreach (List<SqlNode> nodes in ListLevels(sql))
+        {
+            foreach ((int index, SqlNode node) in nodes.Index())
+            {
+                SqlNode function = SqlNode.At(nodes, index - 1);
+                if (function.Name.ToLowerInvariant() is "count" or "count_star" && SqlNode.At(nodes, index + 1).Word == "over"
+                    && node is { Text: "(", Children: [] or [.., { Text: "*" }] })
+                {
+                    edits.Replace(function.Start, node.End, " count(1)");
+                }
+            }
+        }
+
+        return edits.ApplyTo(sql);
+    }
+
+    /// <summary>Adds keys without an effect, so that DuckDB tells the lists of keys apart.</summary>
+    public static ParsedSql SeparateKeys(ParsedSql sql)
     {
         SqlEdits edits = new();
         int longest = sql.Tokens.Max(token => ListSortKeys(token).Count);
         long added = 0;
-        foreach (List<SqlNode> nodes in sql.Tokens.Select(token => token.Children).Prepend(sql.Nodes))
+        foreach (List<SqlNode> nodes in ListLevels(sql))
         {
             foreach ((int index, SqlNode node) in nodes.Index())
             {
@@ -45,6 +66,8 @@ internal static class WindowRepair
 
         return edits.ApplyTo(sql);
     }
+
+    private static IEnumerable<List<SqlNode>> ListLevels(ParsedSql sql) => sql.Tokens.Select(token => token.Children).Prepend(sql.Nodes);
 
     private static List<List<SqlNode>> ListSortKeys(SqlNode bracket)
     {

@@ -35,7 +35,13 @@ internal static class Inspection
         QueryTraits traits = TraitReader.Read(tree);
         if (traits.HasFlag(QueryTraits.ConfusedWindows))
         {
-            sql = WindowRepair.Rewrite(sql);
+            sql = WindowRepair.SeparateKeys(sql);
+            tree = await ParseAsync(sql.Text);
+        }
+
+        if (traits.HasFlag(QueryTraits.ReversedCount))
+        {
+            sql = WindowRepair.CountRows(sql);
             tree = await ParseAsync(sql.Text);
         }
 

@@ -58,4 +58,7 @@ public enum QueryTraits
 
     /// <summary>A floating-point constant that may be a negative zero.</summary>
     NegativeZero = 65536,
+
+    /// <summary>The rows of a window frame are counted, and the frame may end before it starts.</summary>
+    ReversedCount = 131072,
 }

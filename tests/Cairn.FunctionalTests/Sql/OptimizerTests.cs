@@ -53,6 +53,42 @@ public sealed class OptimizerTests(SqlTables tables) : IClassFixture<SqlTables>
         await AssertRowsAsync(
             expected, $"SELECT {windows} FROM (SELECT b % 2 AS a, b FROM range(33) r(b)) n ORDER BY b LIMIT 1");
 
+    [Theory]
+    [InlineData("ROWS")]
+    [InlineData("RANGE")]
+    [InlineData("GROUPS")]
+    public async Task A_frame_has_the_rows_between_its_bounds_and_none_if_it_ends_before_it_starts(string unit)
+    {
+        (int Start, int End)[] frames = [(3, 1), (2, 1), (1, 3), (-1, -3), (-3, -1), (-2, 2)];
+        foreach ((int start, int end) in frames)
+        {
+            string expected = string.Join(' ', Enumerable.Range(0, 6)
+                .Select(row => Enumerable.Range(0, 6).Count(other => other >= row + start && other <= row + end)));
+            foreach (string computed in (string[])["", " + 0"])
+            {
+                string Bound(int offset) => $"{Math.Abs(offset)}{computed} {(offset < 0 ? "PRECEDING" : "FOLLOWING")}";
+                await AssertRowsAsync(expected, "SELECT count(*) OVER w FROM generate_series(1, 6) g(k) "
+                    + $"WINDOW w AS (ORDER BY k {unit} BETWEEN {Bound(start)} AND {Bound(end)}) ORDER BY k");
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData("count()", "3 FOLLOWING AND 1 FOLLOWING")]
+    [InlineData("COUNT_STAR()", "3 FOLLOWING AND 1 FOLLOWING")]
+    [InlineData("\"count\" ( g.* )", "3 FOLLOWING AND 1 FOLLOWING")]
+    [InlineData("count(*) FILTER (k > 0)", "3 FOLLOWING AND 1 FOLLOWING")]
+    [InlineData("count(*)", "-2 PRECEDING AND CURRENT ROW")]
+    public async Task No_form_of_count_is_negative(string count, string frame) => Assert.Equal(
+        "0 0 0 0", await tables.ReadAsync($"SELECT {count} OVER (ORDER BY k ROWS BETWEEN {frame}) FROM range(4) g(k)"));
+
+    [Fact]
+    public async Task A_rank_within_a_frame_that_ends_before_it_starts_is_refused()
+    {
+        const string Sql = "SELECT row_number(ORDER BY k) OVER (ORDER BY k ROWS BETWEEN 3 FOLLOWING AND 1 FOLLOWING) FROM range(3) g(k)";
+        Assert.Contains("Swap the bounds", (await Assert.ThrowsAsync<TableException>(() => tables.ReadAsync(Sql))).Message);
+    }
+
     [Fact]
     public async Task A_null_is_not_unequal_to_a_time_under_the_alias_of_a_truncation() => Assert.Equal(
         "1",
