@@ -78,7 +78,9 @@ it('charts the requests of another node, and zooms all charts at once', async ()
   await chart.waitFor({ timeout: 60_000 });
   await chart.dragTo(chart, { sourcePosition: { x: 100, y: 50 }, targetPosition: { x: 200, y: 50 } });
   await page.waitForURL(/from=\d+&to=\d+/);
+  await page.goBack();
   // That was long before the nodes started: a gap, and not a line of zeros.
+  await page.goto(`${page.url()}&from=-3000&to=-2000`);
   await page.getByRole('img', { name: 'Throughput: no data' }).waitFor();
   await page.goBack();
   await page.getByRole('switch', { name: 'Show as tables' }).click();

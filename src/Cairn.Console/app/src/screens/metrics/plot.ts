@@ -34,7 +34,8 @@ function drawMarks(plot: uPlot, box: HTMLElement, marks: MetricMark[]): void {
   ctx.lineWidth = devicePixelRatio;
   ctx.setLineDash([3 * devicePixelRatio, 3 * devicePixelRatio]);
   for (const mark of marks) {
-    const x = Math.min(bbox.left + bbox.width, plot.valToPos(Date.parse(mark.time) / 1000, 'x', true));
+    const at = plot.valToPos(Date.parse(mark.time) / 1000, 'x', true);
+    const x = Math.max(bbox.left, Math.min(bbox.left + bbox.width, at));
     ctx.strokeStyle = resolve(box, markColour(mark.kind));
     ctx.stroke(new Path2D(`M${x} ${bbox.top}v${bbox.height}`));
   }

@@ -4,6 +4,7 @@ import type { MetricHistory } from '../../api/types';
 import { names, time } from '../../format';
 import { Segments } from '../../parts/Field';
 import { useValues } from '../../routes';
+import { beginWithFirstValue } from './recorded';
 
 const Hour = 3600;
 const ranges = Object.entries({ '1 h': 1, '24 h': 24, '7 d': 7 * 24, '30 d': 30 * 24 }).map(([text, hours]) => ({
@@ -18,6 +19,7 @@ export function useHistory() {
   return useQuery({
     queryKey: ['metrics', question],
     queryFn: ({ signal }) => admin.metrics(question, signal),
+    select: question.to === null ? beginWithFirstValue : history => history,
     refetchInterval: question.to === null && 10_000,
     placeholderData: old => old,
   });
