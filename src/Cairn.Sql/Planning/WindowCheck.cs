@@ -13,6 +13,9 @@ namespace Cairn.Sql.Planning;
 /// </remarks>
 internal static class WindowCheck
 {
+    // No partition has so many rows that their numbers overflow with this distance.
+    private const double MaxRowsAhead = 9e18;
+
     public static QueryTraits Run(List<JsonObject> windows)
     {
         bool losesOrder = windows.Exists(window => window.Field("distinct") == "true"
@@ -28,6 +31,11 @@ internal static class WindowCheck
         {
             throw TableException.NotSupported(
                 "With its own ORDER BY, a ranking function needs a frame that starts before it ends. Swap the bounds.");
+        }
+
+        if (windows.Exists(StartsBeyondRowNumbers))
+        {
+            throw TableException.NotSupported("The frame of a window starts too many rows ahead. Use a smaller distance.");
         }
 
         JsonArray[] similar =
@@ -49,6 +57,11 @@ internal static class WindowCheck
     private static bool RanksInReversedFrame(JsonObject window) =>
         window.Field("type") is "WINDOW_ROW_NUMBER" or "WINDOW_RANK" or "WINDOW_PERCENT_RANK" or "WINDOW_CUME_DIST" or "WINDOW_NTILE"
         && window["arg_orders"] is JsonArray { Count: > 0 } && IsReversed(window) == true;
+
+    /// <summary>DuckDB adds the distance to the number of the row, and takes an overflow for the start of the partition.</summary>
+    private static bool StartsBeyondRowNumbers(JsonObject window) =>
+        window.Field("start").EndsWith("_ROWS", StringComparison.Ordinal)
+        && LocateBound(window.Field("start"), window["start_expr"]).Earliest > MaxRowsAhead;
 
     /// <summary>Returns whether the frame ends before it starts, or null if that depends on a computed distance.</summary>
     private static bool? IsReversed(JsonObject window)

@@ -82,6 +82,17 @@ public sealed class OptimizerTests(SqlTables tables) : IClassFixture<SqlTables>
     public async Task No_form_of_count_is_negative(string count, string frame) => Assert.Equal(
         "0 0 0 0", await tables.ReadAsync($"SELECT {count} OVER (ORDER BY k ROWS BETWEEN {frame}) FROM range(4) g(k)"));
 
+    [Theory]
+    [InlineData("9223372036854775806 FOLLOWING")]
+    [InlineData("-9223372036854775806 PRECEDING")]
+    public async Task A_frame_whose_start_would_overflow_is_refused(string start)
+    {
+        const string Sql = "SELECT count(k) OVER (ORDER BY k ROWS BETWEEN START AND UNBOUNDED FOLLOWING) FROM range(3) g(k)";
+        TableException failure = await Assert.ThrowsAsync<TableException>(() => tables.ReadAsync(Sql.Replace("START", start)));
+        Assert.Contains("smaller distance", failure.Message);
+        Assert.Equal("3 3 3", await tables.ReadAsync(Sql.Replace("START", $"{long.MaxValue} PRECEDING")));
+    }
+
     [Fact]
     public async Task A_rank_within_a_frame_that_ends_before_it_starts_is_refused()
     {
