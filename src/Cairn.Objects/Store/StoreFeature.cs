@@ -50,7 +50,7 @@ public enum StoreFeature
     /// <summary>Kafka sources, and their offsets in the logs of tables.</summary>
     KafkaSources = FullExactTables,
 
-    /// <summary>The fence that a purge sets in a table.</summary>
+    /// <summary>The fences that a purge sets in a table, and that a statement sets against stalled writes.</summary>
     TablePurges = ProtocolRange.WithIntegrity,
 
     /// <summary>The mappings of Kafka sources, and the deletions that they put into the log.</summary>

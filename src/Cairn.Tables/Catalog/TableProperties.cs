@@ -25,7 +25,7 @@ internal static class TableProperties
     /// <summary>For each producer of a table that has many, its flushed number and since when it has had it.</summary>
     public const string Producers = "cairn.log.producers";
 
-    /// <summary>A version of the root. Every log object that was written before that version has been flushed.</summary>
+    /// <summary>A version of the root. Every log object that was written before that version is flushed or void.</summary>
     public const string Horizon = "cairn.log.horizon";
 
     /// <summary>For each lane of a Kafka source, the offset up to which its messages are in the files.</summary>

@@ -23,17 +23,27 @@ internal static class LogFence
     /// <exception cref="TableException">Unavailable: the rows are written, but must not be acknowledged.</exception>
     public static async Task PassAsync(TableRoots roots, TableOutline before, CancellationToken cancellationToken)
     {
-        if (!await TryPassAsync(roots, before, cancellationToken))
+        TableOutline? table = await LowerAsync(roots, before, cancellationToken);
+        if (table?.IsCalled(before.Name) != true)
         {
             throw new TableException(
                 TableError.Unavailable,
                 $"The table {before.Name} was dropped, renamed or replaced during the write. The rows went to the "
                 + "former table, and a copy of it may or may not have them. Check before you write them again.");
         }
+
+        if (table.Horizon > before.Version)
+        {
+            throw new TableException(
+                TableError.Unavailable,
+                $"The write to the table {before.Name} stalled, or the bucket was restored meanwhile. The table may or "
+                + "may not have the rows. Check before you write them again.");
+        }
     }
 
-    /// <summary>Call this after the put. It returns whether the rows may be acknowledged.</summary>
-    public static async Task<bool> TryPassAsync(
+    /// <summary>Step (5) alone, for a writer that acknowledges nothing.</summary>
+    /// <returns>The table after the put, or null if that is unknown.</returns>
+    public static async Task<TableOutline?> LowerAsync(
         TableRoots roots, TableOutline before, CancellationToken cancellationToken)
     {
         TableOutline? table = await roots.ReadOutlineAsync(before.Id, cancellationToken);
@@ -54,7 +64,6 @@ internal static class LogFence
             table = null;
         }
 
-        // The horizon passes a writer only if its put has taken more than an hour, or if the bucket was restored meanwhile.
-        return table?.IsCalled(before.Name) == true && table.Horizon <= before.Version;
+        return table;
     }
 }

@@ -9,7 +9,7 @@ namespace Cairn.Tables.Core;
 /// <remarks>
 /// Purpose: a mirror that does not delete keeps every log object, and the numbers of a forgotten lane are not in the root.
 /// Invariant: a log object records the version of the root that its writer saw, and every object with a version below
-/// the table's horizon has been flushed.
+/// the table's horizon has been flushed, or was never acknowledged.
 /// </remarks>
 internal sealed class LogLeftovers(ITableStore store, Func<LogEntry, CancellationToken, Task<LogObject>> loadAsync)
 {
@@ -21,7 +21,7 @@ internal sealed class LogLeftovers(ITableStore store, Func<LogEntry, Cancellatio
     /// <summary>Call this in the commit that forgets lanes.</summary>
     /// <param name="edit">The commit.</param>
     /// <param name="table">The state before it.</param>
-    /// <param name="versions">For each lane, a version that is at least an hour old and in which all its objects were flushed.</param>
+    /// <param name="versions">For each lane, a version below which no object can still be acknowledged or is unflushed.</param>
     public static MetadataEdit RaiseHorizon(MetadataEdit edit, TableState table, IEnumerable<long> versions) =>
         versions.DefaultIfEmpty().Max() is var horizon && horizon > table.Outline.Horizon
             ? edit.SetProperty(TableProperties.Horizon, JsonText.EncodeText(horizon))

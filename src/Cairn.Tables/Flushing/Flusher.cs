@@ -158,11 +158,13 @@ internal sealed class Flusher(TableCore core)
         return (view, chosen, LogLeftovers.FindMaxHorizon(objects.Except(chosen.Select(item => item.Rows))));
     }
 
-    /// <returns>Null: another flush has taken some of these objects, or a restore has replaced the table.</returns>
+    /// <returns>Null: some of these objects were flushed by another or have become void, or a restore has replaced the table.</returns>
     private MetadataEdit? Advance(TableView view, TableState newest, List<(LogEntry Entry, LogObject Rows)> chosen, long maxHorizon)
     {
         LogEntry[] entries = [.. chosen.Select(item => item.Entry)];
         if (newest.HasUndone(view.State)
+            || (newest.Outline.Horizon > view.State.Outline.Horizon
+                && chosen.Exists(item => LogLeftovers.IsLeftover(newest.Outline, item.Rows)))
             || entries.Any(entry => newest.Folded.GetValueOrDefault(entry.Lane) != view.State.Folded.GetValueOrDefault(entry.Lane)))
         {
             return null;

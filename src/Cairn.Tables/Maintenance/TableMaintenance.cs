@@ -54,7 +54,7 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
             runs.Select(run => run.Key).Where(key => !folders.Contains(key[..(key.LastIndexOf('/') + 1)])), cancellationToken);
         if (nodes.Owns(StoreKeys.Turns))
         {
-            await TicketQueue.SweepAsync(core.Parts, cancellationToken);
+            await PendingNumbers.SweepTicketsAsync(core.Parts, cancellationToken);
         }
 
         if (nodes.Owns(StoreKeys.Results))

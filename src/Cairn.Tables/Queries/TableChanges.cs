@@ -192,14 +192,16 @@ public sealed class TableChanges
         throw new TableException(TableError.Busy,
             $"Other writers keep changing the same rows of the table {name}. Nothing was changed; try again.");
 
+        Task<TableState> FlushAsync() => _flusher.FlushAllAsync(name, cancellationToken);
+
         async Task<long?> TryAsync()
         {
-            TableState state = (await _flusher.FlushAllAsync(name, cancellationToken)).RequireManaged();
+            TableState state = (await FlushAsync()).RequireManaged();
             ChangeResult result = await write(state);
             if (_core.Drafts is null
-                && await PendingNumbers.TryAwaitAsync(_core.Parts, state, result.Files, cancellationToken))
+                && await PendingNumbers.TryAwaitAsync(_core, state, result.Files, FlushAsync, cancellationToken))
             {
-                await _flusher.FlushAllAsync(name, cancellationToken);
+                await FlushAsync();
             }
 
             bool isDone = result.Files.Count == 0

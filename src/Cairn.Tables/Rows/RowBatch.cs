@@ -66,8 +66,10 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
     public bool IsPartial { get; init; }
 
     /// <summary>Returns whether the rows are still meant for the table in a later state.</summary>
+    /// <remarks>Once the horizon has passed the rows, a statement may have used their SERIAL numbers.</remarks>
     public bool Fits([NotNullWhen(true)] TableOutline? later) =>
         later?.IsCalled(table.Name) == true
+        && (Serials is null || later.Horizon <= table.Version)
         && (IsExact ? later.Shape.Signature == table.Shape.Signature : Names.MergeInto(later.Spellings, Kinds.ContainsKey) is not null);
 
     /// <summary>The name under which the rows were sent.</summary>

@@ -45,8 +45,8 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
     public Func<string, CancellationToken, ValueTask<string?>> AllowFullExactTablesAsync { get; init; } =
         static (_, _) => default;
 
-    /// <summary>The same check for purges, whose fence every node must respect.</summary>
-    public Func<string, CancellationToken, ValueTask<string?>> AllowPurgeAsync { get; init; } = static (_, _) => default;
+    /// <summary>The same check for the fences of purges and of stalled writes, which every node must respect.</summary>
+    public Func<string, CancellationToken, ValueTask<string?>> AllowFencesAsync { get; init; } = static (_, _) => default;
 
     /// <summary>The same check for the mappings of Kafka sources.</summary>
     public Func<string, CancellationToken, ValueTask<string?>> AllowMappingsAsync { get; init; } = static (_, _) => default;
@@ -73,7 +73,7 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
         RequireAsync(AllowFullExactTablesAsync(feature, cancellationToken));
 
     /// <inheritdoc cref="RequireFullCatalogAsync"/>
-    internal Task RequirePurgeAsync(CancellationToken cancellationToken) => RequireAsync(AllowPurgeAsync("PURGE", cancellationToken));
+    internal Task RequirePurgeAsync(CancellationToken cancellationToken) => RequireAsync(AllowFencesAsync("PURGE", cancellationToken));
 
     /// <inheritdoc cref="RequireFullCatalogAsync"/>
     internal Task RequireMappingsAsync(CancellationToken cancellationToken) =>

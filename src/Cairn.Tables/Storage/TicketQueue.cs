@@ -21,14 +21,14 @@ internal sealed class TicketQueue(TableEnvironment parts, string name) : IAsyncD
     private readonly CancellationTokenSource _left = new();
     private Task _renewing = Task.CompletedTask;
     private string? _key;
+    private bool _isAbandoned;
 
-    /// <summary>Deletes the tickets that crashed nodes have left in any queue.</summary>
-    public static async Task SweepAsync(TableEnvironment parts, CancellationToken cancellationToken)
+    /// <summary>Returns the keys of the tickets that crashed nodes have left in any queue.</summary>
+    public static async Task<List<string>> ListExpiredAsync(TableEnvironment parts, CancellationToken cancellationToken)
     {
         List<ListedObject> tickets = await parts.Store.ListAllAsync(StoreKeys.Turns, cancellationToken);
         DateTimeOffset limit = parts.Time.GetExpiryTime() - TicketLife;
-        IEnumerable<string> expired = tickets.Where(ticket => ticket.Modified < limit).Select(ticket => ticket.Key);
-        await parts.Store.DeleteAllAsync(expired, cancellationToken);
+        return [.. tickets.Where(ticket => ticket.Modified < limit).Select(ticket => ticket.Key)];
     }
 
     /// <summary>Waits until no ticket is ahead. If the queue is empty, this takes a ticket only on demand.</summary>
@@ -72,15 +72,23 @@ internal sealed class TicketQueue(TableEnvironment parts, string name) : IAsyncD
     }
 
     /// <summary>Waits until the tickets that exist now are gone or have expired.</summary>
-    public async Task DrainAsync(CancellationToken cancellationToken)
+    /// <returns>The keys of those that have expired.</returns>
+    public async Task<List<string>> DrainAsync(CancellationToken cancellationToken)
     {
-        HashSet<string> present = [.. await ListAsync(cancellationToken)];
-        for (int look = 0; present.Count > 0; look++)
+        List<ListedObject> present = await parts.Store.ListAllAsync(_prefix, cancellationToken);
+        HashSet<string> first = [.. present.Select(ticket => ticket.Key)];
+        for (int look = 0; present.Exists(IsLive); look++)
         {
             await parts.BackOffAsync(Math.Min(look, MaxBackoff), cancellationToken);
-            present.IntersectWith(await ListAsync(cancellationToken));
+            present = await parts.Store.ListAllAsync(_prefix, cancellationToken);
+            present.RemoveAll(ticket => !first.Contains(ticket.Key));
         }
+
+        return present.ConvertAll(ticket => ticket.Key);
     }
+
+    /// <summary>Makes disposal leave the ticket in the queue, where it expires.</summary>
+    public void Abandon() => _isAbandoned = true;
 
     public async ValueTask DisposeAsync()
     {
@@ -89,7 +97,7 @@ internal sealed class TicketQueue(TableEnvironment parts, string name) : IAsyncD
         _left.Dispose();
         try
         {
-            if (_key is not null)
+            if (_key is not null && !_isAbandoned)
             {
                 await parts.Store.DeleteAsync(_key, CancellationToken.None);
             }
@@ -104,12 +112,10 @@ internal sealed class TicketQueue(TableEnvironment parts, string name) : IAsyncD
         parts.Store.PutAsync(_key!, ReadOnlyMemory<byte>.Empty, PutCondition.None, cancellationToken);
 
     private async Task<bool> IsAnyAheadAsync(CancellationToken cancellationToken) =>
-        (await ListAsync(cancellationToken)).Any(key => _key is null || string.CompareOrdinal(key, _key) < 0);
-
-    private async Task<IEnumerable<string>> ListAsync(CancellationToken cancellationToken) =>
         (await parts.Store.ListAllAsync(_prefix, cancellationToken))
-            .Where(ticket => (parts.Time.GetUtcNow() - ticket.Modified).Duration() < TicketLife)
-            .Select(ticket => ticket.Key);
+            .Exists(ticket => IsLive(ticket) && (_key is null || string.CompareOrdinal(ticket.Key, _key) < 0));
+
+    private bool IsLive(ListedObject ticket) => (parts.Time.GetUtcNow() - ticket.Modified).Duration() < TicketLife;
 
     private async Task RenewAsync()
     {

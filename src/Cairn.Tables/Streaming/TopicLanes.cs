@@ -119,7 +119,7 @@ internal sealed class TopicLanes(TableCore core, Flusher flusher, string tableId
         byte[] content = LogObject.EncodeWithOffset(batch, offset, written, table.SchemaId);
         string? etag =
             await core.Parts.PutPatientlyAsync(entry.Key, content, PutCondition.Absent, cancellationToken); // (2)
-        await LogFence.TryPassAsync(core.Roots, table, cancellationToken);
+        await LogFence.LowerAsync(core.Roots, table, cancellationToken);
         return etag is null ? null : new LanePosition(position.Partition, entry, offset);
     }
 

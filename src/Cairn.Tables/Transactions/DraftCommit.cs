@@ -73,7 +73,8 @@ internal sealed class DraftCommit(TableCore core, Flusher flusher, CopiedTables 
         if (draft.Dropped is null
             && (draft.Settings.HasUniqueIds || draft.Metadata.SchemaId != planned.Metadata.SchemaId))
         {
-            await PendingNumbers.TryAwaitAsync(core.Parts, draft, draft.Draft.Files, cancellationToken);
+            await PendingNumbers.TryAwaitAsync(
+                core, draft, draft.Draft.Files, () => FlushAsync(planned.Name, cancellationToken), cancellationToken);
             await FlushAsync(planned.Name, cancellationToken);
         }
 

@@ -4,6 +4,7 @@ using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Core.Drafts;
 using Cairn.Tables.Core.Turns;
+using Cairn.Tables.Flushing;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Storage;
@@ -22,7 +23,7 @@ internal sealed class SerialQueue(TableCore core)
     private readonly AsyncLock _leader = new();
     private ImmutableList<SerialRequest> _waiting = [];
 
-    /// <returns>False if the table has lost its name.</returns>
+    /// <returns>False if the caller must read the table again.</returns>
     public async Task<bool> TryNumberAsync(
         TableOutline table, SerialRequest request, CancellationToken cancellationToken)
     {
@@ -79,7 +80,9 @@ internal sealed class SerialQueue(TableCore core)
         MetadataEdit? Number(TableState newest)
         {
             SerialNumbers numbers = new(newest.Metadata);
-            group = newest.IsCalled(table.Name) ? _waiting : [];
+
+            // If the horizon has passed the leader, a statement may have deleted its ticket.
+            group = newest.IsCalled(table.Name) && newest.Outline.Horizon <= table.Version ? _waiting : [];
             group.ForEach(request => request.Fill(numbers));
             return numbers.HasAdvanced
                 ? numbers.Record(SerialCounters.Raise(core.Roots.Edit(newest), numbers.Counters))
@@ -93,6 +96,10 @@ internal sealed class SerialQueue(TableCore core)
                 foreach (SerialRequest request in numbered)
                 {
                     await request.Ended;
+                    if (request.IsInDoubt)
+                    {
+                        pending.Abandon();
+                    }
                 }
 
                 await pending.DisposeAsync();

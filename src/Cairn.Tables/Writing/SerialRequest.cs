@@ -14,6 +14,23 @@ internal sealed class SerialRequest(Func<SerialNumbers, (RowBatch, WriteReceipt)
 
     public Task Ended => _ended.Task;
 
+    /// <summary>The put has failed, but its rows may still arrive.</summary>
+    public bool IsInDoubt { get; private set; }
+
+    /// <summary>Awaits the put of the rows, and notes whether its outcome is unknown.</summary>
+    public async Task<T> WatchAsync<T>(Task<T> put)
+    {
+        try
+        {
+            return await put;
+        }
+        catch (Exception failure) when (failure is not TableException { Error: not TableError.Unavailable })
+        {
+            IsInDoubt = true;
+            throw;
+        }
+    }
+
     public void Fill(SerialNumbers numbers)
     {
         lock (_gate)

@@ -107,7 +107,7 @@ public sealed class TableWrites
         }
 
         _watch.Admit(table, batch);
-        return await putAsync(batch, receipt);
+        return await Watch(numbering, putAsync(batch, receipt));
     }
 
     /// <summary>Checks and converts rows. It stores nothing.</summary>
@@ -136,6 +136,8 @@ public sealed class TableWrites
 
         return (batch, new WriteReceipt(ids, refused, misfits));
     }
+
+    private static Task<T> Watch<T>(SerialRequest? numbering, Task<T> put) => numbering?.WatchAsync(put) ?? put;
 
     /// <returns>Null if no row was written, because the table has changed.</returns>
     private async Task<WriteReceipt?> TryWriteAsync(
@@ -174,8 +176,8 @@ public sealed class TableWrites
 
         _watch.Admit(table, batch);
         (TableOutline? seen, bool isRepeat) = producer is null
-            ? (await LaneOf(table.Id).AppendAsync(batch), false)
-            : await ProducerLane.AppendAsync(_core, table.Id, producer, batch, cancellationToken);
+            ? (await Watch(numbering, LaneOf(table.Id).AppendAsync(batch)), false)
+            : await Watch(numbering, ProducerLane.AppendAsync(_core, table.Id, producer, batch, cancellationToken));
         if (batch.Fits(seen))
         {
             return receipt with { IsRepeat = isRepeat };

@@ -87,7 +87,7 @@ public sealed class TableHost : IAsyncDisposable
             AllowPostgresTablesAsync = (subject, token) => RequireAsync(parts.Store, StoreFeature.PostgresTables, subject, token),
             AllowFullExactTablesAsync =
                 (subject, token) => RequireAsync(parts.Store, StoreFeature.FullExactTables, subject, token),
-            AllowPurgeAsync = (subject, token) => RequireAsync(parts.Store, StoreFeature.TablePurges, subject, token),
+            AllowFencesAsync = (subject, token) => RequireAsync(parts.Store, StoreFeature.TablePurges, subject, token),
             AllowMappingsAsync = (subject, token) => RequireAsync(parts.Store, StoreFeature.SourceMappings, subject, token),
             Sources = parts.Sources is null ? null : parts.Sources with
             {

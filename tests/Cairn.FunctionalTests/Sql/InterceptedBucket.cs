@@ -10,6 +10,9 @@ internal sealed class InterceptedBucket(ITableStore store, Func<string, Task> be
     /// <summary>Receives the prefix after each listing.</summary>
     public Action<string> OnListed { get; init; } = static _ => { };
 
+    /// <summary>Receives the key and the content of each put, before its step.</summary>
+    public Action<string, ReadOnlyMemory<byte>> OnPut { get; init; } = static (_, _) => { };
+
     public Task<StoredObject?> ReadAsync(string key, CancellationToken cancellationToken) =>
         store.ReadAsync(key, cancellationToken);
 
@@ -20,6 +23,7 @@ internal sealed class InterceptedBucket(ITableStore store, Func<string, Task> be
     public async Task<string?> PutAsync(
         string key, ReadOnlyMemory<byte> content, PutCondition condition, CancellationToken cancellationToken)
     {
+        OnPut(key, content);
         await beforePut(key);
         return await store.PutAsync(key, content, condition, cancellationToken);
     }
