@@ -16,9 +16,20 @@ internal sealed class ExternalStoreReconciler : IReconciler
         S3ClientOptions options =
             await address.ReadOptionsAsync(pass.Kubernetes, pass.Resource.Namespace, cancellationToken);
         using AdminClient admin = new(options);
+        await ExplainAsync(admin.ListUsersAsync(cancellationToken));
+        await new SavedConnections(pass.Resources)
+            .EnsureExternalAsync(pass.Resource, options, ReadDeploymentAsync, cancellationToken);
+        pass.SetCondition(Condition.Ready, isTrue: true, "Connected", "The store accepts the credentials.");
+        return Reconciliation.Resync;
+
+        async Task<string> ReadDeploymentAsync() => (await ExplainAsync(admin.GetClusterAsync(cancellationToken))).Deployment;
+    }
+
+    private static async Task<T> ExplainAsync<T>(Task<T> call)
+    {
         try
         {
-            await admin.ListUsersAsync(cancellationToken);
+            return await call;
         }
         catch (AdminException failure) when (failure.Status == System.Net.HttpStatusCode.Forbidden)
         {
@@ -28,9 +39,5 @@ internal sealed class ExternalStoreReconciler : IReconciler
         {
             throw new ResourceException("Unreachable", $"spec.endpoint: {ApiCalls.Describe(failure)}");
         }
-
-        await new SavedConnections(pass.Resources).EnsureAsync(pass.Resource, options, cancellationToken);
-        pass.SetCondition(Condition.Ready, isTrue: true, "Connected", "The store accepts the credentials.");
-        return Reconciliation.Resync;
     }
 }

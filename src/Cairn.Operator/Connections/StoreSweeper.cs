@@ -8,7 +8,7 @@ using k8s.Models;
 
 namespace Cairn.Operator.Connections;
 
-/// <summary>Revokes the keys and roles whose resources have disappeared without a cleanup.</summary>
+/// <summary>Revokes the keys and roles whose resources have disappeared without a cleanup, or moved to another store.</summary>
 /// <remarks>
 /// Purpose: a tenant can remove a finalizer, and a store can be offline when its resources are deleted.
 /// Invariants: only what this cluster has issued to a managed namespace is revoked. The store is read before the
@@ -42,7 +42,9 @@ internal sealed class StoreSweeper(ResourceClient resources)
 
         using AdminClient admin = new(SavedConnections.ReadOptions(saved));
         List<Resource> existing = await RevokeAsync(admin, onRevoked, cancellationToken);
-        if (isQuiet && !existing.Any(resource => StoreReference.Find(resource) == store))
+        bool sharesAccess = SavedConnections.FindSuccessor(store, saved) is { } successor
+            && await RevokeLeftBehindAsync(admin, successor, existing, onRevoked, cancellationToken);
+        if (isQuiet && !sharesAccess && !existing.Any(resource => StoreReference.Find(resource) == store))
         {
             await RemoveAsync();
         }
@@ -107,6 +109,68 @@ internal sealed class StoreSweeper(ResourceClient resources)
         }
 
         return existing;
+    }
+
+    /// <summary>Revokes what the resources of an ExternalStore were given in the store that it formerly led to.</summary>
+    /// <remarks>
+    /// What the present store has too is spared. The two may be sites that share their keys and roles, and a revocation
+    /// would then reach both.
+    /// </remarks>
+    /// <returns>Whether something was spared.</returns>
+    private async Task<bool> RevokeLeftBehindAsync(
+        AdminClient former, ResourceKey successor, List<Resource> existing, Action<ResourceKey> onRevoked,
+        CancellationToken cancellationToken)
+    {
+        List<Resource> moved = existing.FindAll(resource => StoreReference.Find(resource) == successor);
+        if (moved.Count == 0 || await _connections.FindAsync(successor, cancellationToken) is not { } saved)
+        {
+            return moved.Count > 0;
+        }
+
+        // The former store is read first, so that a key which has just been issued is not missed in the present one.
+        string cluster = await resources.GetClusterIdAsync(cancellationToken);
+        KeyReport[] keys = await former.ListKeysAsync(cancellationToken);
+        RoleReport[] roles = await IssuedRoles.TryListAsync(former, cancellationToken) ?? [];
+        using AdminClient present = new(SavedConnections.ReadOptions(saved));
+        HashSet<string> presentKeys = [.. (await present.ListKeysAsync(cancellationToken)).Select(key => key.AccessKey)];
+        RoleReport[] presentRoles = await IssuedRoles.TryListAsync(present, cancellationToken) ?? [];
+        bool hasSpared = false;
+        foreach (KeyReport key in keys)
+        {
+            if (moved.Find(resource => IssuedKeys.BelongsTo(key, resource.Uid)) is not { } owner)
+            {
+                continue;
+            }
+
+            if (presentKeys.Contains(key.AccessKey))
+            {
+                hasSpared = true;
+            }
+            else if (await IssuedKeys.RevokeAsync(former, key, cluster, cancellationToken))
+            {
+                onRevoked(owner.Key);
+            }
+        }
+
+        foreach (RoleReport role in roles)
+        {
+            if (moved.Find(resource => role.Description == IssuedRoles.Describe(resource)) is not { } owner)
+            {
+                continue;
+            }
+
+            if (presentRoles.Any(other => other.Name == role.Name && other.Created == role.Created))
+            {
+                hasSpared = true;
+            }
+            else
+            {
+                await IssuedRoles.RemoveAsync(former, role, cancellationToken);
+                onRevoked(owner.Key);
+            }
+        }
+
+        return hasSpared;
     }
 
     private TimeSpan MeasureAbsence(ResourceKey store, V1Secret saved)

@@ -21,7 +21,7 @@ internal static partial class Log
     public static partial void SweepFailed(
         ILogger logger, ResourceKey store, string problem, string space, string secret);
 
-    [LoggerMessage(LogLevel.Information, "Revoked the access of the deleted {Key}.")]
+    [LoggerMessage(LogLevel.Information, "Revoked access that {Key} has left behind.")]
     public static partial void Revoked(ILogger logger, ResourceKey key);
 
     [LoggerMessage(LogLevel.Warning, "The lease cannot be read or updated. {Problem}")]

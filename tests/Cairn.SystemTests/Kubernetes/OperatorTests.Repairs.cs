@@ -90,6 +90,43 @@ public sealed partial class OperatorTests
     }
 
     [Fact]
+    public async Task A_store_that_an_ExternalStore_no_longer_leads_to_loses_its_keys_and_roles()
+    {
+        await using ProcessNode other = await ProcessNode.StartNewAsync(new ProcessNodeOptions { DriveCount = 1 });
+        await Plane.Kubectl.CallAsync(
+            "-n", "storage", "create", "secret", "generic", "other",
+            $"--from-literal=CAIRN_ROOT_USER={other.AccessKey}", $"--from-literal=CAIRN_ROOT_PASSWORD={other.SecretKey}");
+        await Plane.ApplyAsync(store.Store("moving") + Bucket("shop", "moved", store: "moving") + Key("shop", "moved", store: "moving")
+            + Role("shop", "moved", store: "moving") + Bucket("shop", "staying") + Key("shop", "staying"));
+        using S3Client moved = await store.ConnectAsync("shop", "moved");
+        using S3Client staying = await store.ConnectAsync("shop", "staying");
+        await Plane.WaitForAsync("serviceaccountroles", "shop", "moved", "Bound");
+
+        // Another address of the same store changes nothing.
+        await PointAsync(new UriBuilder(store.Node.Endpoint) { Host = "localhost" }.Uri, "root");
+        Assert.DoesNotContain("former", await ListSecretsAsync(), StringComparison.Ordinal);
+        Assert.True(await CanWriteAsync(moved, "moved"));
+
+        await PointAsync(other.Endpoint, "other");
+        await store.RestartOperatorAsync();
+        await Eventually.HoldsAsync(async () => !(await store.Admin.ListRolesAsync(Token))
+            .Any(role => role.Description?.StartsWith("shop/moved/", StringComparison.Ordinal) == true));
+        Assert.False(await CanWriteAsync(moved, "moved"));
+        Assert.True(await CanWriteAsync(staying, "staying"));
+        await store.DeleteAsync("shop", "serviceaccountrole/moved", "accesskey/moved", "bucket/moved");
+        await store.DeleteAsync("storage", "externalstore/moving");
+
+        async Task PointAsync(Uri endpoint, string secret)
+        {
+            string patch = JsonSerializer.Serialize(new { spec = new { endpoint, credentialsSecret = secret } });
+            await Plane.Kubectl.CallAsync("-n", "storage", "patch", "externalstore/moving", "--type=merge", "-p", patch);
+            await Plane.WaitForAsync("externalstores", "storage", "moving", "Connected");
+        }
+
+        async Task<string> ListSecretsAsync() => (await Plane.Kubectl.CallAsync("get", "secrets", "-A", "-o", "name")).Output;
+    }
+
+    [Fact]
     public async Task Stores_that_hang_do_not_delay_a_healthy_one()
     {
         using TcpListener silent = new(IPAddress.Loopback, 0);

@@ -42,7 +42,7 @@ public sealed class SharedStore : IAsyncLifetime
         ProgramResult token = await Plane.Kubectl.CallAsync("-n", "storage", "create", "token", "node");
         await File.WriteAllTextAsync(Path.Combine(account, "token"), token.Output.Trim());
 
-        TestCertificate certificate = new(_folder.Location);
+        TestCertificate certificate = new(_folder.Location, host: "localhost");
         string pem = await File.ReadAllTextAsync(certificate.CertificatePath);
         Node = await ProcessNode.StartNewAsync(new ProcessNodeOptions
         {
