@@ -88,11 +88,18 @@ internal static class PendingNumbers
         throw new TableException(
             TableError.Busy, $"Other writers keep changing the table {table.Name}. Nothing was changed; try again.");
 
-        async Task<MetadataEdit?> TryCloseAsync(TableState newest) =>
-            newest.Outline.IsFenced
-            && await core.Log.FindAsync(table.Id, cancellationToken) is { Unfolded.Count: 0 }
-                ? Close(LogFence.Remove(core.Roots.Edit(newest)), newest)
-                : null;
+        async Task<MetadataEdit?> TryCloseAsync(TableState newest)
+        {
+            if (!newest.Outline.IsFenced
+                || await core.Log.FindAsync(table.Id, cancellationToken) is not { Unfolded.Count: 0 } view)
+            {
+                return null;
+            }
+
+            // An object of an earlier release has no version, so it would count again once its lane is forgotten.
+            await core.Log.RemoveAsync(view.State, view.Folded, cancellationToken);
+            return view.Folded.Any() ? null : Close(LogFence.Remove(core.Roots.Edit(newest)), newest);
+        }
     }
 
     /// <summary>
