@@ -19,10 +19,8 @@ internal sealed class ConnectionBuffers : MemoryPool<byte>
     /// <summary>A download asks for a block that holds a whole chunk of a shard, or brings its own.</summary>
     private const int LargeBlockSize = 64 << 10;
 
-    private const int MaxIdle = 512;
-
-    private readonly PinnedBufferPool _blocks = new(BlockSize, MaxIdle);
-    private readonly PinnedBufferPool _largeBlocks = new(LargeBlockSize, MaxIdle / 4);
+    private readonly PinnedBufferPool _blocks = new(BlockSize, CountIdle(BlockSize, minBytes: 16 << 20));
+    private readonly PinnedBufferPool _largeBlocks = new(LargeBlockSize, CountIdle(LargeBlockSize, minBytes: 8 << 20));
 
     public override int MaxBufferSize => LargeBlockSize;
 
@@ -41,4 +39,8 @@ internal sealed class ConnectionBuffers : MemoryPool<byte>
     {
         // The idle blocks are managed memory, and are collected with this pool.
     }
+
+    /// <summary>Kestrel creates up to one pool for each processor, so they share a quarter of the node's allowance.</summary>
+    private static int CountIdle(int blockSize, long minBytes) =>
+        (int)(Math.Max(minBytes, BufferPool.MaxIdleBytes / 4 / Environment.ProcessorCount) / blockSize);
 }

@@ -69,8 +69,8 @@ public sealed class MemoryBudget
     /// <summary>For all caches on the managed heap together.</summary>
     public long CacheBytes { get; }
 
-    /// <summary>For pooled buffers between two uses.</summary>
-    public long IdleBufferBytes => Math.Min(HeapBytes / 8, Environment.ProcessorCount * (32L << 20));
+    /// <summary>For pooled buffers between two uses. Those that the pools drop are freed only by full collections.</summary>
+    public long IdleBufferBytes => Math.Min(HeapBytes / 8, Environment.ProcessorCount * (128L << 20));
 
     /// <summary>For the packs and blocks of a backup or a restore of the whole store.</summary>
     public long BackupBytes => HeapBytes / 8;
