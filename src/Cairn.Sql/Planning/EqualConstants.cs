@@ -41,6 +41,8 @@ internal static class EqualConstants
             "FUNCTION" => FindAppendedUnit(item["child"]!) ?? AnyField,
             _ => QueryTraits.None,
         },
+        "FUNCTION" when MayMixFields(item) => AnyField,
+        "FUNCTION" when TruncatesUnsignedLiteral(item) => QueryTraits.None,
         "FUNCTION" => ClassifyCall(item.Field("function_name"), [.. item["children"]!.AsArray().Select(TypeOf)]),
         _ => QueryTraits.None,
     };
@@ -52,11 +54,39 @@ internal static class EqualConstants
         "to_days" or "to_weeks" => QueryTraits.Days,
         "to_hours" or "to_minutes" or "to_seconds" or "to_milliseconds" or "to_microseconds" => QueryTraits.Time,
         "make_interval" or "age" or "justify_days" or "justify_hours" or "justify_interval" => AnyField,
-        "-" when types is [_, ['T', 'I', 'M', 'E', ..]] or [['T', 'I', 'M', 'E', ..], "DATE" or "VARCHAR"] => AnyField,
         "-" or "*" or "/" or "ceil" or "ceiling" or "round" or "trunc"
             when types.Any(type => type is "DOUBLE" or "FLOAT") => QueryTraits.NegativeZero,
         _ => QueryTraits.None,
     };
+
+    /// <summary>DuckDB's parser writes this for the number in INTERVAL 7 DAY.</summary>
+    private static bool TruncatesUnsignedLiteral(JsonObject call) =>
+        call.Field("function_name") == "trunc" && call["children"] is JsonArray and [{ } cast]
+        && cast["child"].Field("class") == "CONSTANT" && cast["child"]!["value"].Field("value") is [>= '0' and <= '9', ..];
+
+    /// <summary>The difference of two times has days and hours, and a fraction of an interval has smaller units.</summary>
+    private static bool MayMixFields(JsonObject call) => call["children"] is JsonArray and [{ } left, { } right]
+        && call.Field("function_name") switch
+        {
+            "-" or "subtract" => MayBeTime(left) && MayBeTime(right),
+            "/" or "//" or "divide" => IsInterval(left),
+            "*" or "multiply" => (IsInterval(left) && IsFraction(right)) || (IsInterval(right) && IsFraction(left)),
+            _ => false,
+        };
+
+    private static bool MayBeTime(JsonNode? node) => node.Field("class") switch
+    {
+        "CAST" => TypeOf(node) is "DATE" or "VARCHAR" or ['T', 'I', 'M', 'E', ..],
+        "CONSTANT" => TypeOf(node) == "VARCHAR" && Read(node!["value"].Field("value")) == QueryTraits.None,
+        "FUNCTION" when node.Field("is_operator") == "true" => node!["children"]!.AsArray().Any(MayBeTime),
+        _ => !IsInterval(node),
+    };
+
+    private static bool IsInterval(JsonNode? node) => TypeOf(node) == "INTERVAL"
+        || node.Field("function_name") is ['t', 'o', '_', .., 's'] or "to_millennia"
+        || (node.Field("is_operator") == "true" && node!["children"]!.AsArray().Any(IsInterval));
+
+    private static bool IsFraction(JsonNode node) => TypeOf(node) is "DECIMAL" or "DOUBLE" or "FLOAT";
 
     /// <summary>Recognizes $1 || ' days'. Any further units in the left value count when that value is read.</summary>
     private static QueryTraits? FindAppendedUnit(JsonNode call) =>

@@ -8,8 +8,9 @@ namespace Cairn.Sql.Planning;
 /// <summary>Finds the windows of a statement that DuckDB gets wrong even without its optimizer.</summary>
 /// <remarks>
 /// Purpose: DuckDB takes PARTITION BY a, a and PARTITION BY a, b for the same partitions, because they have equally
-/// many keys and each key of the first is in the second. It also drops the ORDER BY of an aggregate with DISTINCT if
-/// the ORDER BY of its window begins in the same way. If a frame ends before it starts, its size is negative.
+/// many keys and each key of the first is in the second. It also drops a function's own ORDER BY if that of
+/// its window begins in the same way, which is wrong with DISTINCT, and for the rank of a row outside its frame.
+/// If a frame ends before it starts, its size is negative.
 /// </remarks>
 internal static class WindowCheck
 {
@@ -18,13 +19,9 @@ internal static class WindowCheck
 
     public static QueryTraits Run(List<JsonObject> windows)
     {
-        bool losesOrder = windows.Exists(window => window.Field("distinct") == "true"
-            && window["arg_orders"] is JsonArray { Count: > 0 } && window["orders"] is JsonArray { Count: > 0 });
-
-        if (windows.Exists(MayShiftOutsideFrame))
+        if (windows.Exists(window => NeedsCurrentRow(window) && LiesAside(window)))
         {
-            throw TableException.NotSupported(
-                "With their own ORDER BY, lead and lag need a frame that includes the current row. Widen the frame.");
+            throw TableException.NotSupported(WindowRepair.RowOutsideFrame);
         }
 
         if (windows.Exists(RanksInReversedFrame))
@@ -45,23 +42,41 @@ internal static class WindowCheck
                 .Where(lists => lists.Key > 1 && lists.DistinctBy(Identify).Count() > 1)
                 .SelectMany(lists => lists),
         ];
-        return (losesOrder || similar.Any(HasRepeatedKey) ? QueryTraits.ConfusedWindows : QueryTraits.None)
-            | (similar.Length > 0 ? QueryTraits.SimilarPartitions : QueryTraits.None)
-            | (windows.Exists(MayCountReversedFrame) ? QueryTraits.ReversedCount : QueryTraits.None);
+        return (windows.Exists(LosesOrder) || similar.Any(HasRepeatedKey) ? QueryTraits.ConfusedWindows : default)
+            | (similar.Length > 0 ? QueryTraits.SimilarPartitions : default)
+            | (windows.Exists(MayCountReversedFrame) ? QueryTraits.ReversedCount : default)
+            | (windows.Exists(MayStartBeyondRowNumbers) ? QueryTraits.FarFrame : default)
+            | (windows.Exists(window => NeedsCurrentRow(window) && MayOmitCurrentRow(window)) ? QueryTraits.SignedFrame : default);
     }
+
+    private static bool HasOwnOrder(JsonObject window) => window["arg_orders"] is JsonArray { Count: > 0 };
+
+    private static bool Ranks(JsonObject window) =>
+        window.Field("type") is "WINDOW_ROW_NUMBER" or "WINDOW_RANK" or "WINDOW_CUME_DIST" && HasOwnOrder(window);
+
+    private static bool NeedsCurrentRow(JsonObject window) =>
+        window.Field("type") is "WINDOW_LEAD" or "WINDOW_LAG" or "WINDOW_NTILE" or "WINDOW_PERCENT_RANK" && HasOwnOrder(window);
+
+    private static bool LosesOrder(JsonObject window) => HasOwnOrder(window) && window["orders"] is JsonArray { Count: > 0 }
+        && (window.Field("distinct") == "true" || (Ranks(window) && MayOmitCurrentRow(window)));
 
     private static bool MayCountReversedFrame(JsonObject window) =>
         window.Field("function_name") is "count" or "count_star" && window["children"] is JsonArray { Count: 0 }
         && IsReversed(window) != false;
 
-    private static bool RanksInReversedFrame(JsonObject window) =>
-        window.Field("type") is "WINDOW_ROW_NUMBER" or "WINDOW_RANK" or "WINDOW_PERCENT_RANK" or "WINDOW_CUME_DIST" or "WINDOW_NTILE"
-        && window["arg_orders"] is JsonArray { Count: > 0 } && IsReversed(window) == true;
+    private static bool RanksInReversedFrame(JsonObject window) => Ranks(window) && IsReversed(window) == true;
 
     /// <summary>DuckDB adds the distance to the number of the row, and takes an overflow for the start of the partition.</summary>
     private static bool StartsBeyondRowNumbers(JsonObject window) =>
         window.Field("start").EndsWith("_ROWS", StringComparison.Ordinal)
         && LocateBound(window.Field("start"), window["start_expr"]).Earliest > MaxRowsAhead;
+
+    private static bool MayStartBeyondRowNumbers(JsonObject window) =>
+        window.Field("start") == "EXPR_FOLLOWING_ROWS" && window["start_expr"].Field("class") != "CONSTANT";
+
+    private static bool MayOmitCurrentRow(JsonObject window) =>
+        LocateBound(window.Field("start"), window["start_expr"]).Latest > 0
+        || LocateBound(window.Field("end"), window["end_expr"]).Earliest < 0;
 
     /// <summary>Returns whether the frame ends before it starts, or null if that depends on a computed distance.</summary>
     private static bool? IsReversed(JsonObject window)
@@ -92,15 +107,14 @@ internal static class WindowCheck
             return (sign * count, sign * count);
         }
 
-        // Only RANGE refuses a negative distance.
-        bool isRange = bound.EndsWith("RANGE", StringComparison.Ordinal);
-        return (isRange && sign > 0 ? 0 : double.NegativeInfinity, isRange && sign < 0 ? 0 : double.PositiveInfinity);
+        // Only ROWS accepts a negative distance.
+        bool isSigned = bound.EndsWith("_ROWS", StringComparison.Ordinal);
+        return (isSigned || sign < 0 ? double.NegativeInfinity : 0, isSigned || sign > 0 ? double.PositiveInfinity : 0);
     }
 
-    private static bool MayShiftOutsideFrame(JsonObject window) =>
-        window.Field("type") is "WINDOW_LEAD" or "WINDOW_LAG" && window["arg_orders"] is JsonArray { Count: > 0 }
-        && (window.Field("start").StartsWith("EXPR_FOLLOWING", StringComparison.Ordinal)
-            || window.Field("end").StartsWith("EXPR_PRECEDING", StringComparison.Ordinal));
+    private static bool LiesAside(JsonObject window) =>
+        window.Field("start").StartsWith("EXPR_FOLLOWING", StringComparison.Ordinal)
+        || window.Field("end").StartsWith("EXPR_PRECEDING", StringComparison.Ordinal);
 
     /// <summary>A column may be written once with its table, and once without.</summary>
     private static bool HasRepeatedKey(JsonArray keys)

@@ -1,4 +1,5 @@
 using Cairn.Tables;
+using Cairn.Tables.Engine;
 using Cairn.Tables.Parsing;
 
 namespace Cairn.Sql.Planning;
@@ -10,8 +11,29 @@ namespace Cairn.Sql.Planning;
 /// </remarks>
 internal static class WindowRepair
 {
+    public const string RowOutsideFrame = "With their own ORDER BY, lead, lag, ntile and percent_rank need a frame that "
+        + "includes the current row. Widen the frame.";
+
+    /// <summary>Returns the same instance if the statement needs no repair.</summary>
+    public static ParsedSql Apply(ParsedSql sql, QueryTraits traits)
+    {
+        sql = traits.HasFlag(QueryTraits.ConfusedWindows) ? SeparateKeys(sql) : sql;
+        sql = traits.HasFlag(QueryTraits.ReversedCount) ? CountRows(sql) : sql;
+        sql = traits.HasFlag(QueryTraits.SignedFrame) ? RefuseNegativeDistances(sql) : sql;
+        return traits.HasFlag(QueryTraits.FarFrame) ? LimitDistances(sql) : sql;
+    }
+
+    /// <summary>Limits distances to a number of rows that no partition has, and that does not overflow.</summary>
+    private static ParsedSql LimitDistances(ParsedSql sql) => WrapDistances(sql, "least(CAST(", $" AS BIGINT), {long.MaxValue / 2})");
+
+    /// <summary>Makes the statement fail on a distance that is negative or NULL. The lambda evaluates it only once.</summary>
+    private static ParsedSql RefuseNegativeDistances(ParsedSql sql) => WrapDistances(
+        sql,
+        "list_transform([CAST(",
+        $" AS BIGINT)], lambda d: CASE WHEN d >= 0 THEN d ELSE error({SqlText.Text(RowOutsideFrame)}) END)[1]");
+
     /// <summary>Replaces count(*), which subtracts the start of its frame from the end, with count(1), which counts.</summary>
-    public static ParsedSql CountRows(ParsedSql sql)
+    private static ParsedSql CountRows(ParsedSql sql)
     {
         SqlEdits edits = new();
         foreach (List<SqlNode> nodes in ListLevels(sql))
@@ -31,7 +53,7 @@ internal static class WindowRepair
     }
 
     /// <summary>Adds keys without an effect, so that DuckDB tells the lists of keys apart.</summary>
-    public static ParsedSql SeparateKeys(ParsedSql sql)
+    private static ParsedSql SeparateKeys(ParsedSql sql)
     {
         SqlEdits edits = new();
         int longest = sql.Tokens.Max(token => ListSortKeys(token).Count);
@@ -46,7 +68,8 @@ internal static class WindowRepair
                 }
 
                 SqlNode after = SqlNode.At(nodes, index + (SqlNode.At(nodes, index + 1).Word == "filter" ? 3 : 1));
-                if (after.Word != "over" || node.Children is not [{ Word: "distinct" }, ..]
+                bool ranks = SqlNode.At(nodes, index - 1).Name.ToLowerInvariant() is "row_number" or "rank" or "cume_dist";
+                if (after.Word != "over" || !(ranks || node.Children is [{ Word: "distinct" }, ..])
                     || ListSortKeys(node) is not [[var first, ..] key, ..])
                 {
                     continue;
@@ -65,6 +88,66 @@ internal static class WindowRepair
         }
 
         return edits.ApplyTo(sql);
+    }
+
+    /// <summary>Encloses each distance of each ROWS frame.</summary>
+    private static ParsedSql WrapDistances(ParsedSql sql, string before, string after)
+    {
+        SqlEdits edits = new();
+        foreach (List<SqlNode> window in ListLevels(sql).SelectMany(ListWindows))
+        {
+            int first = FindBounds(window);
+            for (int side = first + 1; first > 0 && side < window.Count; side++)
+            {
+                if (window[side].Word is not ("preceding" or "following" or "row")
+                    || SqlNode.At(window, side + 1).Word is not ("and" or "exclude" or ""))
+                {
+                    continue;
+                }
+
+                if (window[first].Word != "unbounded" && window[side].Word != "row")
+                {
+                    edits.Replace(window[first].Start, window[first].Start, $" {before}");
+                    edits.Replace(window[side - 1].End, window[side - 1].End, $"{after} ");
+                }
+
+                side = first = side + 2;
+            }
+        }
+
+        return edits.ApplyTo(sql);
+    }
+
+    /// <summary>Lists what follows OVER, and the definitions of a WINDOW clause.</summary>
+    private static IEnumerable<List<SqlNode>> ListWindows(List<SqlNode> nodes)
+    {
+        int definition = -1;
+        for (int index = 1; index < nodes.Count; index++)
+        {
+            bool isDefined = nodes[index - 1].Word == "as" && (SqlNode.At(nodes, index - 3).Word == "window"
+                || (definition == index - 4 && SqlNode.At(nodes, index - 3).Text == ","));
+            definition = isDefined ? index : definition;
+            if (isDefined || nodes[index - 1].Word == "over")
+            {
+                yield return nodes[index].Children;
+            }
+        }
+    }
+
+    /// <summary>Returns where the first bound of a ROWS frame begins, or 0. A column can also be named rows.</summary>
+    private static int FindBounds(List<SqlNode> window)
+    {
+        for (int index = window.Count - 3; index >= 0; index--)
+        {
+            bool followsKey = index == 0 || !(window[index - 1].IsOperator
+                || window[index - 1].Word is "by" or "," or "." or "between" or "and" or "rows" or "range" or "groups");
+            if (window[index].Word == "rows" && (followsKey || window[index + 1].Word == "between"))
+            {
+                return index + (window[index + 1].Word == "between" ? 2 : 1);
+            }
+        }
+
+        return 0;
     }
 
     private static IEnumerable<List<SqlNode>> ListLevels(ParsedSql sql) => sql.Tokens.Select(token => token.Children).Prepend(sql.Nodes);

@@ -33,16 +33,9 @@ internal static class Inspection
         SqlEdits edits = new();
         (ParsedSql sql, JsonNode tree) = await ParseLikePostgresAsync(text, edits, ParseAsync);
         QueryTraits traits = TraitReader.Read(tree);
-        if (traits.HasFlag(QueryTraits.ConfusedWindows))
+        if (WindowRepair.Apply(sql, traits) is var repaired && repaired != sql)
         {
-            sql = WindowRepair.SeparateKeys(sql);
-            tree = await ParseAsync(sql.Text);
-        }
-
-        if (traits.HasFlag(QueryTraits.ReversedCount))
-        {
-            sql = WindowRepair.CountRows(sql);
-            tree = await ParseAsync(sql.Text);
+            (sql, tree) = (repaired, await ParseAsync(repaired.Text));
         }
 
         if (traits.HasFlag(QueryTraits.RowSubquery))

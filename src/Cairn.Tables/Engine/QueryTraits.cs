@@ -61,4 +61,10 @@ public enum QueryTraits
 
     /// <summary>The rows of a window frame are counted, and the frame may end before it starts.</summary>
     ReversedCount = 131072,
+
+    /// <summary>A window frame starts a computed number of rows ahead.</summary>
+    FarFrame = 262144,
+
+    /// <summary>A function needs the current row in its frame, and a distance of that frame may be negative.</summary>
+    SignedFrame = 524288,
 }

@@ -100,6 +100,68 @@ public sealed class OptimizerTests(SqlTables tables) : IClassFixture<SqlTables>
         Assert.Contains("Swap the bounds", (await Assert.ThrowsAsync<TableException>(() => tables.ReadAsync(Sql))).Message);
     }
 
+    [Theory]
+    [InlineData("OVER (ORDER BY k ROWS BETWEEN far FOLLOWING AND UNBOUNDED FOLLOWING)", "")]
+    [InlineData("OVER (ORDER BY rows ROWS BETWEEN(far)FOLLOWING AND far + rows FOLLOWING EXCLUDE CURRENT ROW)", "")]
+    [InlineData("OVER w", "WINDOW v AS (ORDER BY rows ROWS rows PRECEDING), w AS (ROWS BETWEEN far FOLLOWING AND far FOLLOWING)")]
+    [InlineData("OVER (v ROWS BETWEEN far + following FOLLOWING AND UNBOUNDED FOLLOWING)", "WINDOW v AS (ORDER BY following)")]
+    public async Task A_frame_that_starts_very_far_ahead_is_empty(string window, string definitions) => await AssertRowsAsync(
+        "0 0 0 0",
+        $"SELECT count(k) {window} FROM (SELECT k, 0 AS rows, 0 AS following, {long.MaxValue - 1} AS far "
+        + $"FROM generate_series(1, 4) g(k)) n {definitions}");
+
+    [Theory]
+    [InlineData("row_number", "k")]
+    [InlineData("row_number", "-k")]
+    [InlineData("\"RANK\"", "k")]
+    public async Task A_rank_counts_the_rows_of_the_frame_that_sort_first(string function, string key)
+    {
+        int[] rows = [.. Enumerable.Range(0, 6)];
+        int sign = key == "k" ? 1 : -1;
+        foreach ((int start, int end) in (IEnumerable<(int, int)>)[(3, 1), (1, 0), (2, 3), (-3, -2), (-1, -3), (-1, 1)])
+        {
+            string expected = string.Join(' ', rows.Select(row =>
+                1 + rows.Count(other => other >= row + start && other <= row + end && sign * other < sign * row)));
+            foreach (string computed in start > end ? (string[])[" + 0 * k"] : [" + 0 * k", ""])
+            {
+                Assert.Equal(expected, await tables.ReadAsync($"SELECT {function}(ORDER BY {key}) OVER (ORDER BY k ROWS "
+                    + $"BETWEEN {-start}{computed} PRECEDING AND {end}{computed} FOLLOWING) FROM range(6) g(k) ORDER BY k"));
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData("lead(k ORDER BY k)", "1 2 3 ")]
+    [InlineData("lag(k ORDER BY -k)", "1 2 3 ")]
+    [InlineData("ntile(1 ORDER BY k)", "1 1 1 1")]
+    [InlineData("percent_rank(ORDER BY k) < 1", "True True True False")]
+    public async Task A_function_that_needs_its_row_refuses_any_frame_without_it(string call, string expected)
+    {
+        string Select(string frame) =>
+            $"SELECT {call.Insert(call.IndexOf(')') + 1, $" OVER (ORDER BY k ROWS {frame})")} FROM range(4) g(k) ORDER BY k";
+
+        Assert.Equal(expected, await tables.ReadAsync(Select("BETWEEN k PRECEDING AND k + 1 FOLLOWING")));
+        string[] frames =
+        [
+            "BETWEEN 2 FOLLOWING AND 3 FOLLOWING", "BETWEEN -2 PRECEDING AND 3 FOLLOWING", "k - 2 PRECEDING",
+            "BETWEEN CURRENT ROW AND nullif(k, 2) FOLLOWING", "BETWEEN UNBOUNDED PRECEDING AND 2 - k FOLLOWING",
+        ];
+        foreach (string frame in frames)
+        {
+            Assert.Contains("Widen the frame", await tables.RefuseAsync(Select(frame)));
+        }
+    }
+
+    [Theory]
+    [InlineData("make_timestamp(2025, 1, 31, 0, 0, 0) - make_timestamp(2025, 1, 1, 0, 0, 0)")]
+    [InlineData("make_timestamp(2025, 1, 31, 0, 0, 0) - strptime('2025', '%Y')")]
+    [InlineData("subtract(strptime('31', '%d'), strptime('1', '%d'))")]
+    [InlineData("INTERVAL 1 MONTH / 2 * 2")]
+    [InlineData("0.5 * INTERVAL 1 MONTH * 2")]
+    public async Task Thirty_computed_days_are_not_taken_for_a_month(string days) => Assert.Equal(
+        "1,3", await tables.ReadAsync(
+            $"SELECT day(t + INTERVAL 1 MONTH), day(t + ({days})) FROM (VALUES (TIMESTAMP '2025-02-01')) v(t)"));
+
     [Fact]
     public async Task A_null_is_not_unequal_to_a_time_under_the_alias_of_a_truncation() => Assert.Equal(
         "1",
@@ -109,6 +171,8 @@ public sealed class OptimizerTests(SqlTables tables) : IClassFixture<SqlTables>
     [Theory]
     [InlineData(true, "count(*)::float / 60")]
     [InlineData(true, "now() - (7 || ' days')::interval")]
+    [InlineData(true, "date_trunc('day', now()) - 7 * INTERVAL 1 DAY - INTERVAL '1 day', now() - '1 day'::interval")]
+    [InlineData(false, "n * trunc((-0.5)::float)")]
     [InlineData(false, "(30 || ' days')::interval, (1 || ' month')::interval")]
     [InlineData(false, "(1 || ' days')::interval, ('24:00:00 0' || ' days')::interval")]
     [InlineData(false, "count(*) * -(0::float)")]
