@@ -78,9 +78,15 @@ public sealed class LostVersions
         return names;
     }
 
-    /// <summary>Returns whether a version is in the list, without examining it.</summary>
-    public ValueTask<bool> IsListedAsync(BucketDescription bucket, ObjectDescription version, CancellationToken cancellationToken) =>
-        _engine.Losses.HasAsync(LossJournal.Unreadable, RegisterNames.OfObject(bucket.Id, version.Key), version.Version, cancellationToken);
+    /// <summary>Returns whether a version is in the list. It is examined only if the line may concern the value that it replaced.</summary>
+    public async ValueTask<bool> IsListedAsync(BucketDescription bucket, ObjectDescription version, CancellationToken cancellationToken)
+    {
+        RegisterKey key = RegisterNames.OfObject(bucket.Id, version.Key);
+        List<MissedWrite> lines = await _engine.Losses.FindAsync(LossJournal.Unreadable, key, cancellationToken);
+        lines.RemoveAll(line => line.Slot != version.Version);
+        return lines is [var listed, ..]
+            && (listed.Ballot > version.Birth || (await _probe.ExamineAsync(key, listed.Slot, cancellationToken)).Kind is not null);
+    }
 
     /// <summary>Describes the ranges of records that this node's drives have lost, and that no other drive can restore.</summary>
     public async Task<IReadOnlyList<string>> DescribeRangesAsync() => await _ranges.DescribeAsync();

@@ -1,6 +1,7 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
+using Cairn.Objects.Buckets;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Listing;
 using Cairn.Objects.Locks;
@@ -123,6 +124,29 @@ public sealed class LostVersionTests
 
         async Task HoldAsync(bool isHeld) => (await s.Store.CallAsync(
             store => store.SetLegalHoldAsync(StoreScenario.Bucket, "key", null, isHeld, default))).Demand();
+    });
+
+    [Fact]
+    public void Write_that_replaces_a_lost_version_does_not_count_as_lost() => Run(async s =>
+    {
+        Assert.Equal(ObjectError.None, await s.PutAsync("key", s.Contents.Create(FileSize)));
+        await InterruptAsync(s, FileSize, 0, 1);
+        s.Store.Replace(0);
+        await s.Store.StartAsync();
+        Assert.True(await s.Store.TryAwaitWholeAsync(Patience), s.Store.Condition());
+        Assert.True(await IsListedAsync());
+
+        Assert.Equal(ObjectError.None, await s.PutAsync("key", s.Contents.Create(FileSize)));
+
+        Assert.NotEmpty(await s.Store.CallAsync(store => store.Lost.ReadNamesAsync(1, default)));
+        Assert.False(await IsListedAsync());
+
+        Task<bool> IsListedAsync() => s.Store.CallAsync(async Task<bool> (store) =>
+        {
+            BucketDescription bucket = (await store.GetBucketAsync(StoreScenario.Bucket, default)).Demand();
+            ObjectPage page = (await store.ListAsync(new ObjectQuery { Bucket = StoreScenario.Bucket }, default)).Demand();
+            return await store.Lost.IsListedAsync(bucket, Assert.Single(page.Objects), default);
+        });
     });
 
     [Fact]
