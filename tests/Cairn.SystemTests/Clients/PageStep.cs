@@ -11,7 +11,8 @@ internal sealed record PageStep(string Section, string Commands, IReadOnlyList<s
     private const string Fence = "```";
 
     /// <param name="page">A path from the root of the repository.</param>
-    public static IReadOnlyList<PageStep> ReadAll(string page)
+    /// <param name="onlySection">The heading of the only section to read, or null for the whole page.</param>
+    public static IReadOnlyList<PageStep> ReadAll(string page, string? onlySection = null)
     {
         string[] lines = File.ReadAllLines(Path.Combine(RepositoryFolder.Root, page));
         List<PageStep> steps = [];
@@ -23,7 +24,7 @@ internal sealed record PageStep(string Section, string Commands, IReadOnlyList<s
             {
                 section = line[3..];
             }
-            else if (line.StartsWith(Fence, StringComparison.Ordinal))
+            else if (line.StartsWith(Fence, StringComparison.Ordinal) && section == (onlySection ?? section))
             {
                 string[] block = [.. lines.Skip(index + 1).TakeWhile(next => next != Fence)];
                 index += block.Length + 1;

@@ -28,7 +28,7 @@ public sealed class ReadmeTests
             ["PATH"] = $"{InstalledPrograms.CurrentFolder}:/usr/bin:/bin",
             ["AWS_EC2_METADATA_DISABLED"] = "true",
         });
-        var steps = PageStep.ReadAll("README.md").Where(step => step.Section == "First session");
+        var steps = PageStep.ReadAll("README.md", "First session");
         string session = string.Join('\n', steps.Select(step => step.Commands))
             .Replace(AddressOfReadme, $"127.0.0.1:{node.Port}", StringComparison.Ordinal);
 
