@@ -1,10 +1,10 @@
-<Project Sdk="Aspire.AppHost.Sdk/17.0.3">
+<Project Sdk="Aspire.AppHost.Sdk/17.0.0">
   <PropertyGroup>
     <OutputType>Exe</OutputType>
   </PropertyGroup>
   <ItemGroup>
     <Using Include="Xunit" />
-    <PackageReference Include="Aspire.Hosting.Testing" Version="17.0.3" />
+    <PackageReference Include="Aspire.Hosting.Testing" Version="17.0.0" />
     <PackageReference Include="Cairn.Aspire.Hosting" Version="$(CairnVersion)" />
     <PackageReference Include="PublicApiGenerator" Version="11.5.4" />
     <PackageReference Include="xunit.v3" Version="4.0.4" />
