@@ -2,7 +2,7 @@ var builder = DistributedApplication.CreateBuilder(args);
 
 var s3 = builder.AddCairn("s3").AddBucket("photos");
 
-builder.AddProject<Projects.Photos_Web>("web")
+builder.AddDotnetProject("web", "../Photos.Web")
     .WithHttpEndpoint()
     .WithHttpHealthCheck("/")
     .WithReference(s3)

@@ -1,3 +1,4 @@
+using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Cairn.Testing;
 using Microsoft.Extensions.Logging;
@@ -47,7 +48,7 @@ internal sealed class HostedStore(CairnResource store) : IAsyncDisposable
             _console.AllocatedEndpoint = new AllocatedEndpoint(_console, StoreEndpoints.Host, _server.ConsoleEndpoint!.Port);
 
             // Aspire builds the links and the URL of the health check during these events, so the ports must already be known.
-            await context.Eventing.PublishAsync(new ResourceEndpointsAllocatedEvent(store, context.Services), stopping);
+            await context.Eventing.PublishResourceEndpointsAllocatedAsync(new(store, context.Services), stopping);
             await context.Eventing.PublishAsync(new BeforeResourceStartedEvent(store, context.Services), stopping);
             Log.Started(context.Logger, _server.Endpoint, store.Connection.AccessKey.Name, store.Connection.SecretKey.Name);
             await context.Notifications.PublishUpdateAsync(store, snapshot => snapshot with

@@ -37,7 +37,7 @@ public sealed class AppModelTests
     {
         var first = _builder.AddCairn("first");
         var second = _builder.AddCairn("second");
-        var web = _builder.AddProject<Projects.Photos_Web>("web").WithReference(first).WithReference(first)
+        var web = _builder.AddDotnetProject("web", "../Photos.Web").WithReference(first).WithReference(first)
             .WithEnvironment("Storage__Endpoint", second.Resource.Connection.Endpoint)
             .WithEnvironment("Storage__SecretKey", second.Resource.Connection.SecretKey);
 
@@ -69,7 +69,7 @@ public sealed class AppModelTests
         var builder = DistributedApplication.CreateBuilder(["--publisher", "manifest", "--output-path", path]);
         var s3 = builder.AddCairn("s3").AddBucket("photos");
         builder.AddCairnExecutable("kept", "unused");
-        builder.AddProject<Projects.Photos_Web>("web").WithReference(s3).WaitFor(s3);
+        builder.AddDotnetProject("web", "../Photos.Web").WithReference(s3).WaitFor(s3);
         await builder.Build().RunAsync(TestContext.Current.CancellationToken);
 
         JsonNode resources = JsonNode.Parse(File.ReadAllText(path))!["resources"]!;

@@ -26,8 +26,12 @@ variables=(
   APPROVED_API="$PWD/src/Cairn.Aspire.Hosting/PublicApi.txt" CAIRN_UPDATE_DOCS="${CAIRN_UPDATE_DOCS:-}"
 )
 cd "$work/samples"
+# The AppHosts build the service again without a network, so its packages must be in the cache.
+dotnet build Photos.Web --nologo -v quiet
 for project in AspireConsumer Photos.Tests; do
-  dotnet build $project --nologo -v quiet --packages "$work/packages" -p:CairnVersion=$version \
+  # The build fetches the Aspire CLI with dnx, which is beside dotnet.
+  PATH="$dotnet_root:$PATH" ASPIRE_HOME="$work/aspire" ASPIRE_CLI_TELEMETRY_OPTOUT=true \
+    dotnet build $project --nologo -v quiet --packages "$work/packages" -p:CairnVersion=$version \
     -p:RestoreFallbackFolders="${NUGET_PACKAGES:-$HOME/.nuget/packages}"
   env -i "${variables[@]}" $project/bin/Debug/net11.0/$project -noColor -xml "$work/$project.xml"
 done
