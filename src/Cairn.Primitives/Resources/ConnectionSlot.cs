@@ -19,6 +19,9 @@ public sealed class ConnectionSlot : IDisposable
     private int _requests;
     private Pause? _pause;
 
+    // The time after ChangedAt until which TCP's backoff can explain a silence.
+    private TimeSpan _excusedFor;
+
     internal ConnectionSlot(ConnectionLimit limit, IPAddress? peer, Action close, Func<ConnectionProgress?>? readProgress)
     {
         _limit = limit;
@@ -91,8 +94,9 @@ public sealed class ConnectionSlot : IDisposable
 
     /// <summary>Returns for how long the calls of this method have seen the connection wait for its client. One caller at a time.</summary>
     /// <remarks>
-    /// While the node does not read, its kernel may drop the client's packets, and TCP doubles its pause after each attempt. A user's
-    /// client may therefore stay silent for as long as the node has kept it waiting.
+    /// While the node does not read, its kernel may drop the client's packets, and TCP doubles its pause after each attempt. An attempt
+    /// may deliver only some of the lost packets. A user's client is therefore excused for twice as long as the node has kept it waiting,
+    /// even if bytes arrive meanwhile.
     /// </remarks>
     internal TimeSpan MeasureStall()
     {
@@ -102,7 +106,12 @@ public sealed class ConnectionSlot : IDisposable
         }
 
         long now = _limit.Time.GetTimestamp();
-        if (_pause is null || _pause.Began < ChangedAt || progress.MovedBytes - _pause.MovedBytes >= MinProgressBytes)
+        TimeSpan age = _limit.Time.GetElapsedTime(ChangedAt, now);
+        if (_pause is null || _pause.Began < ChangedAt)
+        {
+            (_pause, _excusedFor) = (new Pause(now, progress.MovedBytes), TimeSpan.Zero);
+        }
+        else if (progress.MovedBytes - _pause.MovedBytes >= MinProgressBytes)
         {
             _pause = new Pause(now, progress.MovedBytes);
         }
@@ -111,14 +120,15 @@ public sealed class ConnectionSlot : IDisposable
         {
             _pause.BlockedSince ??= now;
             TimeSpan blocked = _limit.Time.GetElapsedTime(_pause.BlockedSince.Value, now);
-            return IsAuthenticated && !progress.HasUnsentBytes ? blocked - _pause.KeptWaiting : blocked;
+            return IsAuthenticated && !progress.HasUnsentBytes && age - _excusedFor < blocked ? age - _excusedFor : blocked;
         }
 
         _pause.BlockedSince = null;
         if (progress.HasUnreadBytes)
         {
             // The wait may have begun just after the previous call, and may end just before the next one.
-            _pause.KeptWaiting = _limit.Time.GetElapsedTime(_pause.Began, now) + (2 * StallWatch.Period);
+            TimeSpan end = age + (2 * (_limit.Time.GetElapsedTime(_pause.Began, now) + StallWatch.Period));
+            _excusedFor = end > _excusedFor ? end : _excusedFor;
         }
 
         return TimeSpan.Zero;
@@ -129,8 +139,5 @@ public sealed class ConnectionSlot : IDisposable
     {
         /// <summary>The timestamp since which the node has been waiting for the client, if it is.</summary>
         public long? BlockedSince { get; set; }
-
-        /// <summary>For how long the node has left the client's bytes unread.</summary>
-        public TimeSpan KeptWaiting { get; set; }
     }
 }

@@ -144,8 +144,10 @@ public sealed class ConnectionLimitTests
             Repeat(waitSeconds + 2, Sweep);
             Assert.Empty(_closed);
 
-            // Once the client has resumed, the wait excuses nothing.
+            // The attempt delivers only some of the lost packets, and the rest wait for the next one.
             progress = progress with { MovedBytes = 2 << 20 };
+            Repeat(waitSeconds - 1, Sweep);
+            Assert.Empty(_closed);
             Repeat(3, Sweep);
             Assert.Single(_closed);
             _closed.Clear();
@@ -153,7 +155,7 @@ public sealed class ConnectionLimitTests
     }
 
     [Theory]
-    [InlineData(true, true, 14)]
+    [InlineData(true, true, 22)]
     [InlineData(true, false, 3)]
     [InlineData(false, true, 3)]
     public void A_client_that_never_resumes_gets_more_time_only_as_a_user_whose_bytes_had_to_wait(bool isUser, bool hasSent, int seconds)
