@@ -27,6 +27,9 @@ public sealed class LostVersions
 {
     private static readonly string NoQuorum = StoreFailures.Describe(ObjectError.ReadQuorumLost);
 
+    // A client waits for the answer, and an examination reads the whole version.
+    private static readonly TimeSpan MaxExamination = TimeSpan.FromSeconds(5);
+
     private readonly StoreEngine _engine;
     private readonly LossProbe _probe;
     private readonly Fallbacks _fallbacks;
@@ -78,14 +81,26 @@ public sealed class LostVersions
         return names;
     }
 
-    /// <summary>Returns whether a version is in the list. It is examined only if the line may concern the value that it replaced.</summary>
+    /// <summary>Returns whether a version is in the list, unless a short examination finds it readable.</summary>
+    /// <remarks>The line may concern the value that the version has replaced, even if it was written after the version's birth.</remarks>
     public async ValueTask<bool> IsListedAsync(BucketDescription bucket, ObjectDescription version, CancellationToken cancellationToken)
     {
         RegisterKey key = RegisterNames.OfObject(bucket.Id, version.Key);
-        List<MissedWrite> lines = await _engine.Losses.FindAsync(LossJournal.Unreadable, key, cancellationToken);
-        lines.RemoveAll(line => line.Slot != version.Version);
-        return lines is [var listed, ..]
-            && (listed.Ballot > version.Birth || (await _probe.ExamineAsync(key, listed.Slot, cancellationToken)).Kind is not null);
+        if (!await _engine.Losses.HasAsync(LossJournal.Unreadable, key, version.Version, cancellationToken))
+        {
+            return false;
+        }
+
+        using CancellationTokenSource limit = new(MaxExamination, _engine.Environment.Time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        try
+        {
+            return (await _probe.ExamineAsync(key, version.Version, either.Token)).Kind is not null;
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return true;
+        }
     }
 
     /// <summary>Describes the ranges of records that this node's drives have lost, and that no other drive can restore.</summary>
