@@ -95,7 +95,8 @@ public sealed class LostVersions
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            return (await _probe.ExamineAsync(key, version.Version, either.Token)).Kind is not null;
+            LossProbe asClient = new(_engine) { UsesStrays = false };
+            return (await asClient.ExamineAsync(key, version.Version, either.Token)).Kind is not null;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
