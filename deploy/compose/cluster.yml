@@ -6,7 +6,7 @@ name: cairn-cluster
 
 x-node: &node
   # Set CAIRN_IMAGE in the file with the credentials, so that every command uses the same release.
-  image: ${CAIRN_IMAGE:-cairn:0.5.0-dev}
+  image: ${CAIRN_IMAGE:-cairn:0.5.0}
   command: server http://node{1...4}:9000/data{1...4}
   environment:
     CAIRN_ROOT_USER: ${CAIRN_ROOT_USER:?is missing, see docs/deploy/containers.md}

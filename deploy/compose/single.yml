@@ -5,7 +5,7 @@ name: cairn
 
 services:
   cairn:
-    image: ${CAIRN_IMAGE:-cairn:0.5.0-dev}
+    image: ${CAIRN_IMAGE:-cairn:0.5.0}
     command: server /data{1...4}
     environment:
       CAIRN_ROOT_USER: ${CAIRN_ROOT_USER:-}

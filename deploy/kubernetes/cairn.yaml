@@ -122,7 +122,7 @@ spec:
             topologyKey: kubernetes.io/hostname
       containers:
         - name: cairn
-          image: cairn:0.5.0-dev
+          image: cairn:0.5.0
           args:
             - server
             - http://cairn-{0...3}.cairn-nodes:9000/data{1...4}

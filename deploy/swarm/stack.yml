@@ -124,7 +124,7 @@ networks:
 configs:
   haproxy:
     # Swarm cannot change a config, so each version of haproxy.cfg needs its own name. deploy.sh uses the file's checksum.
-    name: ${HAPROXY_CONFIG:-cairn_haproxy_0.5.0-dev}
+    name: ${HAPROXY_CONFIG:-cairn_haproxy_0.5.0}
     file: ../haproxy/haproxy.cfg
 
 secrets:

@@ -1,4 +1,4 @@
-image: cairn:0.5.0-dev
+image: cairn:0.5.0
 imagePullSecrets: []
 
 # One replica is the leader, and the others are standbys.

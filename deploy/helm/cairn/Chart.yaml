@@ -2,5 +2,5 @@ apiVersion: v2
 name: cairn
 description: An S3-compatible, erasure-coded object store
 type: application
-version: 0.5.0-dev
-appVersion: 0.5.0-dev
+version: 0.5.0
+appVersion: 0.5.0

@@ -1,5 +1,5 @@
 # The container image. All machines of the cluster must be able to pull it; see docs/deploy/kubernetes.md.
-image: cairn:0.5.0-dev
+image: cairn:0.5.0
 
 # With four nodes, reads and writes continue if one node is offline. If two are offline, only reads continue.
 nodes: 4
