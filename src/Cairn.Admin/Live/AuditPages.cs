@@ -19,8 +19,7 @@ internal static class AuditPages
             .Where(given => given.Answer.Hits.Count > 0)
             .ToDictionary(given => given.Node, given => new Queue<AuditHit>(given.Answer.Hits));
         List<RequestReport> requests = [];
-        while (requests.Count < question.Limit
-            && nodes.Values.MaxBy(hits => (hits.Peek().Time, hits.Count > 1)) is { Count: > 1 } newest)
+        while (requests.Count < question.Limit && AuditHit.FindNewest(nodes.Values) is { Count: > 1 } newest)
         {
             requests.Add(newest.Dequeue().Request!);
         }

@@ -55,7 +55,7 @@ internal sealed class AuditSearch(AuditFile? file, string node)
         while (true)
         {
             (AuditHit first, AuditHit second) = (main.Peek(), overflow.Peek());
-            Queue<AuditHit> newest = new[] { main, overflow }.MaxBy(queue => (queue.Peek().Time, queue.Count > 1))!;
+            Queue<AuditHit> newest = AuditHit.FindNewest([main, overflow])!;
             hits.Add(newest.Dequeue() with
             {
                 Position = first.Position with { OverflowFile = second.Position.File, OverflowOffset = second.Position.Offset },

@@ -1,29 +1,22 @@
 using System.Diagnostics;
-using System.Net;
 using Cairn.SystemTests.Harness;
 
 namespace Cairn.SystemTests.Containers;
 
 /// <summary>The private Docker engines of eng/testing/docker-engine.sh, and a shell in their namespaces.</summary>
-/// <remarks>
-/// Failure: the script runs until its input closes, so it also removes the engines if the test process is killed.
-/// </remarks>
 internal sealed class DockerEngine : IAsyncDisposable
 {
     // This only ends a test that hangs. A command may replace all nodes of a cluster on a busy machine.
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
 
-    private readonly List<PortForward> _forwards = [];
-    private readonly Process _script;
+    private readonly IsolatedScript _script;
     private readonly ForeignProgram _nsenter;
-    private readonly string _namespaces;
 
     private DockerEngine(Process script, Dictionary<string, string> environment)
     {
         string isolated = environment["ISOLATED_FOLDER"];
         Folder = Directory.CreateDirectory(Path.Combine(isolated, "work")).FullName;
-        _script = script;
-        _namespaces = $"/proc/{File.ReadAllText(Path.Combine(isolated, "pid")).Trim()}/ns";
+        _script = new IsolatedScript(script, isolated);
         _nsenter = new ForeignProgram("/usr/bin/nsenter", Folder, environment);
     }
 
@@ -67,7 +60,7 @@ internal sealed class DockerEngine : IAsyncDisposable
     /// <summary>Runs commands with Bash, up to the first that fails. The arguments become $1, $2 and so on.</summary>
     public Task<ProgramResult> RunAsync(string commands, params string[] arguments) => _nsenter.RunAsync(
         [
-            $"--net={_namespaces}/net", $"--mount={_namespaces}/mnt", $"--pid={_namespaces}/pid_for_children",
+            $"--net={_script.Namespaces}/net", $"--mount={_script.Namespaces}/mnt", $"--pid={_script.Namespaces}/pid_for_children",
             "env", $"--chdir={Folder}", "bash", "-euo", "pipefail", "-c", commands, "bash", .. arguments,
         ],
         Limit);
@@ -96,23 +89,9 @@ internal sealed class DockerEngine : IAsyncDisposable
         (await CallAsync("docker logs \"$1\" 2>&1", container)).Output;
 
     /// <summary>Returns an address at which clients in the test process reach a published port.</summary>
-    public Uri Forward(int port, string address = "127.0.0.1")
-    {
-        _forwards.Add(new PortForward($"{_namespaces}/net", new IPEndPoint(IPAddress.Parse(address), port)));
-        return _forwards[^1].Address;
-    }
+    public Uri Forward(int port, string address = "127.0.0.1") => _script.Forward(address, port);
 
-    public async ValueTask DisposeAsync()
-    {
-        foreach (PortForward forward in _forwards)
-        {
-            await forward.DisposeAsync();
-        }
-
-        _script.StandardInput.Close();
-        await _script.WaitForExitAsync(CancellationToken.None);
-        _script.Dispose();
-    }
+    public ValueTask DisposeAsync() => _script.DisposeAsync();
 
     private async Task<ProgramResult> EnsureSuccessAsync(ProgramResult result)
     {

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net;
 using System.Runtime.InteropServices;
 using Cairn.SystemTests.Containers;
 using Cairn.SystemTests.Harness;
@@ -9,22 +8,18 @@ using Cairn.SystemTests.Releases;
 namespace Cairn.SystemTests.Kubelet;
 
 /// <summary>The machine of eng/testing/kubelet.sh, with the images of eng/testing/kubelet-images.sh.</summary>
-/// <remarks>Failure: the script runs until its input closes, so it also cleans up if the test is killed.</remarks>
 internal sealed class KubeletMachine : IAsyncDisposable
 {
-    private readonly List<PortForward> _forwards = [];
-    private readonly Process _script;
-    private readonly string _process;
+    private readonly IsolatedScript _script;
 
     private KubeletMachine(Process script, string folder)
     {
-        (_script, Folder) = (script, folder);
-        _process = $"/proc/{File.ReadAllText(Path.Combine(folder, "pid")).Trim()}";
+        (_script, Folder) = (new IsolatedScript(script, folder), folder);
         string programs = Directory.CreateDirectory(Path.Combine(folder, "bin")).FullName;
         foreach (string program in Directory.GetFiles(Path.Combine(InstalledPrograms.KubernetesFolder, "bin")))
         {
             string wrapper = Path.Combine(programs, Path.GetFileName(program));
-            File.WriteAllText(wrapper, $"#!/bin/sh\nexec nsenter --net={_process}/ns/net '{program}' \"$@\"\n");
+            File.WriteAllText(wrapper, $"#!/bin/sh\nexec nsenter --net={_script.Namespaces}/net '{program}' \"$@\"\n");
             File.SetUnixFileMode(wrapper, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         }
 
@@ -50,26 +45,12 @@ internal sealed class KubeletMachine : IAsyncDisposable
         return new(script, folder ?? throw new InvalidOperationException($"The machine did not start: {await errors}"));
     }
 
-    public Task JoinAsync(string kubeconfig) => _script.StandardInput.WriteLineAsync(kubeconfig);
+    public Task JoinAsync(string kubeconfig) => _script.Input.WriteLineAsync(kubeconfig);
 
     /// <summary>Returns a URL at which the test reaches a Service or a pod.</summary>
-    public Uri Forward(string address, int port)
-    {
-        _forwards.Add(new PortForward($"{_process}/ns/net", new IPEndPoint(IPAddress.Parse(address), port)));
-        return _forwards[^1].Address;
-    }
+    public Uri Forward(string address, int port) => _script.Forward(address, port);
 
-    public async ValueTask DisposeAsync()
-    {
-        foreach (PortForward forward in _forwards)
-        {
-            await forward.DisposeAsync();
-        }
-
-        _script.StandardInput.Close();
-        await _script.WaitForExitAsync(CancellationToken.None);
-        _script.Dispose();
-    }
+    public ValueTask DisposeAsync() => _script.DisposeAsync();
 
     private static ForeignProgram Script(string name) => new(
         Path.Combine(RepositoryFolder.Root, "eng/testing", name), Path.GetTempPath(), new Dictionary<string, string>());
