@@ -130,6 +130,7 @@ internal sealed class CallClauses
 
     private static string WriteWindow(Translation translation, JsonNode call, Func<JsonNode, Term> translate)
     {
+        const string BadDistance = "a window frame whose distance is negative or NULL";
         JsonNode[] orders = call.Items("orders");
         Term[] keys = [.. orders.Select(order => translate(order["expression"]!))];
         string bounds = $"{call.Text("start")} {call.Text("end")}";
@@ -155,7 +156,13 @@ internal sealed class CallClauses
             Term distance = translate(node);
             if (distance.IsNull || distance.Literal is ['-', ..])
             {
-                translation.Refuse("a window frame whose distance is negative or NULL", "Use 0 or more.");
+                translation.Refuse(BadDistance, "Use 0 or more.");
+            }
+
+            // DuckDB refuses a negative distance in the other units.
+            if (unit == "ROWS" && distance is { Literal: null, Type.IsInteger: true } && !translation.Job.Dialect.IsLenient)
+            {
+                distance = Translation.RefuseIf($"{distance} < 0", BadDistance, "Use 0 or more.", distance);
             }
 
             // DuckDB's row numbers would overflow.

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Cairn.Sql.Text;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Parsing;
 
 namespace Cairn.Sql.Planning;
 
@@ -23,11 +24,26 @@ internal static class EqualConstants
     {
         foreach (JsonElement value in parameters)
         {
-            traits |= value.ValueKind is JsonValueKind.String or JsonValueKind.Number ? Read($"{value}") : default;
+            string? text = value.ValueKind is JsonValueKind.String or JsonValueKind.Number ? $"{value}" : null;
+            traits |= text is null ? default : Read(text);
+            traits |= traits.HasFlag(QueryTraits.ScaledByParameter) && ParseNumber(text) % 1 is > 0 or < 0 ? AnyField : default;
         }
 
         // Two intervals can be equal and yet differ only if they use different fields.
         return BitOperations.PopCount((uint)(traits & AnyField)) > 1 || traits.HasFlag(QueryTraits.NegativeZero);
+    }
+
+    /// <summary>Casts the floating-point zeros, because DuckDB merges aggregates with equal literals even without its optimizer.</summary>
+    public static ParsedSql SeparateZeros(ParsedSql sql)
+    {
+        SqlNode[] zeros = [.. sql.Tokens.Where(token => token.IsNumber && token.Word.Contains('e') && ParseNumber(token.Text) == 0)];
+        SqlEdits edits = new();
+        foreach (SqlNode zero in zeros.Length > 1 ? zeros : [])
+        {
+            edits.Replace(zero.Start, zero.End, " CAST('0' AS DOUBLE) ");
+        }
+
+        return edits.ApplyTo(sql);
     }
 
     /// <summary>Returns the traits of a node that reads no column, without those of its children.</summary>
@@ -42,6 +58,7 @@ internal static class EqualConstants
             _ => QueryTraits.None,
         },
         "FUNCTION" when MayMixFields(item) => AnyField,
+        "FUNCTION" when FindFactor(item) is { } factor => ClassifyFactor(factor),
         "FUNCTION" when TruncatesUnsignedLiteral(item) => QueryTraits.None,
         "FUNCTION" => ClassifyCall(item.Field("function_name"), [.. item["children"]!.AsArray().Select(TypeOf)]),
         _ => QueryTraits.None,
@@ -70,9 +87,25 @@ internal static class EqualConstants
         {
             "-" or "subtract" => MayBeTime(left) && MayBeTime(right),
             "/" or "//" or "divide" => IsInterval(left),
-            "*" or "multiply" => (IsInterval(left) && IsFraction(right)) || (IsInterval(right) && IsFraction(left)),
             _ => false,
         };
+
+    /// <summary>Returns the number by which a call multiplies an interval, or null for any other call.</summary>
+    private static JsonNode? FindFactor(JsonObject call) =>
+        call.Field("function_name") is "*" or "multiply" && call["children"] is JsonArray and [{ } left, { } right]
+            ? (IsInterval(left) ? right : IsInterval(right) ? left : null)
+            : null;
+
+    /// <summary>Only a whole number leaves an interval in its units.</summary>
+    private static QueryTraits ClassifyFactor(JsonNode? factor) => factor.Field("class") switch
+    {
+        "CONSTANT" or "CAST" when TypeOf(factor) is "INTEGER" or [.., 'I', 'N', 'T'] => QueryTraits.None,
+        "CAST" => ClassifyFactor(factor!["child"]),
+        "PARAMETER" => QueryTraits.ScaledByParameter,
+        "FUNCTION" when factor.Field("function_name") is "+" or "-" or "*" =>
+            factor!["children"]!.AsArray().Aggregate(QueryTraits.None, (traits, child) => traits | ClassifyFactor(child)),
+        _ => AnyField,
+    };
 
     private static bool MayBeTime(JsonNode? node) => node.Field("class") switch
     {
@@ -86,8 +119,6 @@ internal static class EqualConstants
         || node.Field("function_name") is ['t', 'o', '_', .., 's'] or "to_millennia"
         || (node.Field("is_operator") == "true" && node!["children"]!.AsArray().Any(IsInterval));
 
-    private static bool IsFraction(JsonNode node) => TypeOf(node) is "DECIMAL" or "DOUBLE" or "FLOAT";
-
     /// <summary>Recognizes $1 || ' days'. Any further units in the left value count when that value is read.</summary>
     private static QueryTraits? FindAppendedUnit(JsonNode call) =>
         call.Field("function_name") == "||" && call["children"] is JsonArray and [{ } amount, { } suffix]
@@ -99,9 +130,12 @@ internal static class EqualConstants
     /// <summary>The tree has the types only of casts and of literals.</summary>
     private static string TypeOf(JsonNode? node) => (node!["cast_type"] ?? node["value"]?["type"]).Field("id");
 
+    private static double? ParseNumber(string? text) =>
+        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) ? number : null;
+
     private static QueryTraits Read(string text)
     {
-        if (double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number))
+        if (ParseNumber(text) is { } number)
         {
             return number == 0 && double.IsNegative(number) ? QueryTraits.NegativeZero : QueryTraits.None;
         }

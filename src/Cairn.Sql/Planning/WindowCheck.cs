@@ -45,7 +45,7 @@ internal static class WindowCheck
         return (windows.Exists(LosesOrder) || similar.Any(HasRepeatedKey) ? QueryTraits.ConfusedWindows : default)
             | (similar.Length > 0 ? QueryTraits.SimilarPartitions : default)
             | (windows.Exists(MayCountReversedFrame) ? QueryTraits.ReversedCount : default)
-            | (windows.Exists(MayStartBeyondRowNumbers) ? QueryTraits.FarFrame : default)
+            | (windows.Exists(HasUncheckedDistance) ? QueryTraits.ComputedFrame : default)
             | (windows.Exists(window => NeedsCurrentRow(window) && MayOmitCurrentRow(window)) ? QueryTraits.SignedFrame : default);
     }
 
@@ -71,8 +71,21 @@ internal static class WindowCheck
         window.Field("start").EndsWith("_ROWS", StringComparison.Ordinal)
         && LocateBound(window.Field("start"), window["start_expr"]).Earliest > MaxRowsAhead;
 
-    private static bool MayStartBeyondRowNumbers(JsonObject window) =>
-        window.Field("start") == "EXPR_FOLLOWING_ROWS" && window["start_expr"].Field("class") != "CONSTANT";
+    private static bool HasUncheckedDistance(JsonObject window) =>
+        IsUnchecked(window.Field("start"), window["start_expr"]) || IsUnchecked(window.Field("end"), window["end_expr"]);
+
+    /// <summary>DuckDB takes whatever bytes a NULL has for the distance, and does not check a number of rows for an overflow.</summary>
+    private static bool IsUnchecked(string bound, JsonNode? distance) => distance is not null
+        && (MayBeNull(distance) || (bound.EndsWith("_ROWS", StringComparison.Ordinal) && distance.Field("class") != "CONSTANT"));
+
+    /// <summary>The functions are those with which DuckDB's parser writes INTERVAL 7 DAY.</summary>
+    private static bool MayBeNull(JsonNode? node) => node.Field("class") switch
+    {
+        "CONSTANT" => node!["value"].Field("is_null") == "true",
+        "CAST" when node.Field("try_cast") != "true" => MayBeNull(node!["child"]),
+        "FUNCTION" when node.Field("function_name") is "trunc" or ['t', 'o', '_', ..] => node!["children"]!.AsArray().Any(MayBeNull),
+        _ => true,
+    };
 
     private static bool MayOmitCurrentRow(JsonObject window) =>
         LocateBound(window.Field("start"), window["start_expr"]).Latest > 0

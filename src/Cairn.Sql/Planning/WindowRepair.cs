@@ -20,17 +20,30 @@ internal static class WindowRepair
         sql = traits.HasFlag(QueryTraits.ConfusedWindows) ? SeparateKeys(sql) : sql;
         sql = traits.HasFlag(QueryTraits.ReversedCount) ? CountRows(sql) : sql;
         sql = traits.HasFlag(QueryTraits.SignedFrame) ? RefuseNegativeDistances(sql) : sql;
-        return traits.HasFlag(QueryTraits.FarFrame) ? LimitDistances(sql) : sql;
+        return traits.HasFlag(QueryTraits.ComputedFrame) ? CheckDistances(sql) : sql;
     }
 
-    /// <summary>Limits distances to a number of rows that no partition has, and that does not overflow.</summary>
-    private static ParsedSql LimitDistances(ParsedSql sql) => WrapDistances(sql, "least(CAST(", $" AS BIGINT), {long.MaxValue / 2})");
+    /// <summary>Makes the statement fail on a distance that is NULL, and limits a number of rows so that it cannot overflow.</summary>
+    private static ParsedSql CheckDistances(ParsedSql sql)
+    {
+        const long MaxRows = long.MaxValue / 2;
+        string refusal = SqlFailure.Raise(
+            SqlCondition.NullValueNotAllowed, "The distance of a window frame is NULL. Use coalesce to give it a value.");
+        return WrapDistances(sql, (unit, distance) => (unit, distance) switch
+        {
+            (_, [{ IsNumber: true } or { IsString: true }] or [{ Text: "-" }, { IsNumber: true }]) => null,
+            ("rows", _) => ("greatest(least(coalesce(CAST(", $" AS BIGINT), {refusal}), {MaxRows}), -{MaxRows})"),
 
-    /// <summary>Makes the statement fail on a distance that is negative or NULL. The lambda evaluates it only once.</summary>
-    private static ParsedSql RefuseNegativeDistances(ParsedSql sql) => WrapDistances(
-        sql,
-        "list_transform([CAST(",
-        $" AS BIGINT)], lambda d: CASE WHEN d >= 0 THEN d ELSE error({SqlText.Text(RowOutsideFrame)}) END)[1]");
+            // DuckDB checks this parameter itself, and takes its type from the sort key.
+            ("range", [{ Text: ['$' or '?', ..] }]) => null,
+            _ => ("coalesce(", $", {refusal})"),
+        });
+    }
+
+    /// <summary>Makes the statement fail on a number of rows that is negative or NULL. The lambda evaluates it only once.</summary>
+    private static ParsedSql RefuseNegativeDistances(ParsedSql sql) => WrapDistances(sql, (unit, _) => unit == "rows"
+        ? ("list_transform([CAST(", $" AS BIGINT)], lambda d: CASE WHEN d >= 0 THEN d ELSE error({SqlText.Text(RowOutsideFrame)}) END)[1]")
+        : null);
 
     /// <summary>Replaces count(*), which subtracts the start of its frame from the end, with count(1), which counts.</summary>
     private static ParsedSql CountRows(ParsedSql sql)
@@ -90,13 +103,13 @@ internal static class WindowRepair
         return edits.ApplyTo(sql);
     }
 
-    /// <summary>Encloses each distance of each ROWS frame.</summary>
-    private static ParsedSql WrapDistances(ParsedSql sql, string before, string after)
+    /// <summary>Encloses each distance of each frame in the texts that are chosen for the frame's unit and that distance.</summary>
+    private static ParsedSql WrapDistances(ParsedSql sql, Func<string, List<SqlNode>, (string Before, string After)?> choose)
     {
         SqlEdits edits = new();
         foreach (List<SqlNode> window in ListLevels(sql).SelectMany(ListWindows))
         {
-            int first = FindBounds(window);
+            (string unit, int first) = FindBounds(window);
             for (int side = first + 1; first > 0 && side < window.Count; side++)
             {
                 if (window[side].Word is not ("preceding" or "following" or "row")
@@ -105,7 +118,8 @@ internal static class WindowRepair
                     continue;
                 }
 
-                if (window[first].Word != "unbounded" && window[side].Word != "row")
+                if (window[first].Word != "unbounded" && window[side].Word != "row"
+                    && choose(unit, window[first..side]) is var (before, after))
                 {
                     edits.Replace(window[first].Start, window[first].Start, $" {before}");
                     edits.Replace(window[side - 1].End, window[side - 1].End, $"{after} ");
@@ -134,20 +148,20 @@ internal static class WindowRepair
         }
     }
 
-    /// <summary>Returns where the first bound of a ROWS frame begins, or 0. A column can also be named rows.</summary>
-    private static int FindBounds(List<SqlNode> window)
+    /// <summary>Returns the unit of a frame and where its first bound begins, or 0. A column can have the name of a unit.</summary>
+    private static (string Unit, int First) FindBounds(List<SqlNode> window)
     {
         for (int index = window.Count - 3; index >= 0; index--)
         {
             bool followsKey = index == 0 || !(window[index - 1].IsOperator
                 || window[index - 1].Word is "by" or "," or "." or "between" or "and" or "rows" or "range" or "groups");
-            if (window[index].Word == "rows" && (followsKey || window[index + 1].Word == "between"))
+            if (window[index].Word is "rows" or "range" or "groups" && (followsKey || window[index + 1].Word == "between"))
             {
-                return index + (window[index + 1].Word == "between" ? 2 : 1);
+                return (window[index].Word, index + (window[index + 1].Word == "between" ? 2 : 1));
             }
         }
 
-        return 0;
+        return ("", 0);
     }
 
     private static IEnumerable<List<SqlNode>> ListLevels(ParsedSql sql) => sql.Tokens.Select(token => token.Children).Prepend(sql.Nodes);

@@ -33,7 +33,8 @@ internal static class Inspection
         SqlEdits edits = new();
         (ParsedSql sql, JsonNode tree) = await ParseLikePostgresAsync(text, edits, ParseAsync);
         QueryTraits traits = TraitReader.Read(tree);
-        if (WindowRepair.Apply(sql, traits) is var repaired && repaired != sql)
+        ParsedSql repaired = WindowRepair.Apply(traits.HasFlag(QueryTraits.NegativeZero) ? EqualConstants.SeparateZeros(sql) : sql, traits);
+        if (repaired != sql)
         {
             (sql, tree) = (repaired, await ParseAsync(repaired.Text));
         }

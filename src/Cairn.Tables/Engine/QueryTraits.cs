@@ -62,9 +62,12 @@ public enum QueryTraits
     /// <summary>The rows of a window frame are counted, and the frame may end before it starts.</summary>
     ReversedCount = 131072,
 
-    /// <summary>A window frame starts a computed number of rows ahead.</summary>
-    FarFrame = 262144,
+    /// <summary>A distance of a window frame may be NULL, or a number of rows that overflows.</summary>
+    ComputedFrame = 262144,
 
     /// <summary>A function needs the current row in its frame, and a distance of that frame may be negative.</summary>
     SignedFrame = 524288,
+
+    /// <summary>A constant interval is multiplied by a parameter.</summary>
+    ScaledByParameter = 1048576,
 }

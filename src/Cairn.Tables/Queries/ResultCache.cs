@@ -19,7 +19,7 @@ internal sealed class ResultCache(TableEnvironment parts)
     /// <summary>Without a resolved query, this is the key for callers that allow a stale result.</summary>
     public static string KeyOf(QueryRequest request, ResolvedQuery? query) => Convert.ToHexStringLower(SHA256.HashData(
         JsonText.Encode<object?[]>(
-            [request.Sql, query?.Statement.Sql, request.Limit, request.Parameters,
+            [request.Sql, request.Dialect, query?.Statement.Sql, request.Limit, request.Parameters,
                 query?.Tables.Select(table => table.Fingerprint), query?.Statement.Views])));
 
     public ResultPiece? Find(string key, TimeSpan maxAge) => IsFresh(_pages.Find(key), maxAge);

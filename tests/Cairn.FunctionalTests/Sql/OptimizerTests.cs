@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Cairn.Tables;
 using DuckDB.NET.Data;
 using Xunit;
@@ -111,6 +112,53 @@ public sealed class OptimizerTests(SqlTables tables) : IClassFixture<SqlTables>
         + $"FROM generate_series(1, 4) g(k)) n {definitions}");
 
     [Theory]
+    [InlineData("ROWS")]
+    [InlineData("RANGE")]
+    [InlineData("GROUPS")]
+    public async Task A_distance_that_is_null_is_refused(string unit)
+    {
+        string Select(string frame) => $"SELECT count(k) OVER (ORDER BY k {unit} {frame}) FROM range(3) g(k) ORDER BY k";
+
+        string[] frames =
+        [
+            "nullif(k, 1) PRECEDING", "BETWEEN 1 PRECEDING AND nullif(1, 1) FOLLOWING", "NULL::int PRECEDING",
+            "BETWEEN (SELECT 1 WHERE false) FOLLOWING AND UNBOUNDED FOLLOWING",
+        ];
+        foreach (string frame in frames)
+        {
+            Assert.Contains("NULL", await tables.RefuseAsync(Select(frame)));
+            await _postgres.RefuseAsync(Select(frame), SqlCondition.NullValueNotAllowed);
+        }
+
+        Assert.Contains("NULL", await tables.RefuseAsync(Select("NULL PRECEDING")));
+        await Assert.ThrowsAsync<TableException>(() => tables.ReadAsync(Select("$1 PRECEDING"), [null]));
+        Assert.Equal("1 2 2", await tables.ReadAsync(Select("$1 PRECEDING"), 1));
+        await AssertRowsAsync("1 2 3", Select("nullif(k, 7) PRECEDING"));
+    }
+
+    [Fact]
+    public async Task A_distance_in_time_keeps_its_type()
+    {
+        const string Sql = "SELECT count(*) OVER (ORDER BY t RANGE BETWEEN START PRECEDING AND 2 * INTERVAL '1 day' FOLLOWING) "
+            + "FROM (VALUES (TIMESTAMP '2025-01-01'), (TIMESTAMP '2025-01-03')) v(t) ORDER BY t";
+        await AssertRowsAsync("2 1", Sql.Replace("START", "INTERVAL '1 day'"));
+        await AssertRowsAsync("2 2", Sql.Replace("START", "(SELECT INTERVAL '2 days')"));
+        Assert.Equal("2 1", await tables.ReadAsync(Sql.Replace("START", "$1::interval"), "1 day"));
+    }
+
+    [Fact]
+    public async Task A_negative_number_of_rows_counts_in_the_other_direction_except_in_the_dialect_of_PostgreSQL()
+    {
+        static string Select(string start) =>
+            $"SELECT count(k) OVER (ORDER BY k ROWS BETWEEN {start} AND UNBOUNDED FOLLOWING) FROM range(3) g(k) ORDER BY k";
+
+        Assert.Equal("2 1 0", await tables.ReadAsync(Select("1 - 2 PRECEDING")));
+        Assert.Equal("0 0 0", await tables.ReadAsync(Select($"0 - {long.MaxValue} PRECEDING")));
+        await _postgres.RefuseAsync(Select("1 - 2 PRECEDING"), SqlCondition.NotSupported);
+        await _postgres.RefuseAsync(Select("1 - 2 FOLLOWING"), SqlCondition.NotSupported);
+    }
+
+    [Theory]
     [InlineData("row_number", "k")]
     [InlineData("row_number", "-k")]
     [InlineData("\"RANK\"", "k")]
@@ -158,9 +206,27 @@ public sealed class OptimizerTests(SqlTables tables) : IClassFixture<SqlTables>
     [InlineData("subtract(strptime('31', '%d'), strptime('1', '%d'))")]
     [InlineData("INTERVAL 1 MONTH / 2 * 2")]
     [InlineData("0.5 * INTERVAL 1 MONTH * 2")]
+    [InlineData("INTERVAL 1 MONTH * (1 / 2) * 2")]
+    [InlineData("sqrt(0.25) * INTERVAL 1 MONTH * 2")]
+    [InlineData("INTERVAL 1 MONTH * (1 - 0.5)::double * 2")]
     public async Task Thirty_computed_days_are_not_taken_for_a_month(string days) => Assert.Equal(
         "1,3", await tables.ReadAsync(
             $"SELECT day(t + INTERVAL 1 MONTH), day(t + ({days})) FROM (VALUES (TIMESTAMP '2025-02-01')) v(t)"));
+
+    [Fact]
+    public async Task A_fraction_of_a_month_can_be_a_parameter() => Assert.Equal(
+        "1,3", await tables.ReadAsync(
+            "SELECT day(t + INTERVAL 1 MONTH), day(t + INTERVAL 1 MONTH * $1 * 2) FROM (VALUES (TIMESTAMP '2025-02-01')) v(t)", 0.5));
+
+    [Theory]
+    [InlineData("0e0", "-0e0", "")]
+    [InlineData("0.0E1", "-(1e-999)", " OVER ()")]
+    [InlineData("$1", "$2", "")]
+    public async Task Aggregates_that_differ_in_the_sign_of_a_zero_stay_apart(string zero, string negative, string window) => Assert.Equal(
+        "False,True",
+        await tables.ReadAsync(
+            $"SELECT signbit(min(x * {zero}){window}), signbit(min(x * {negative}){window}) FROM (VALUES (1::double)) v(x)",
+            zero == "$1" ? [JsonElement.Parse("0.0"), JsonElement.Parse("-0.0")] : []));
 
     [Fact]
     public async Task A_null_is_not_unequal_to_a_time_under_the_alias_of_a_truncation() => Assert.Equal(
@@ -172,6 +238,7 @@ public sealed class OptimizerTests(SqlTables tables) : IClassFixture<SqlTables>
     [InlineData(true, "count(*)::float / 60")]
     [InlineData(true, "now() - (7 || ' days')::interval")]
     [InlineData(true, "date_trunc('day', now()) - 7 * INTERVAL 1 DAY - INTERVAL '1 day', now() - '1 day'::interval")]
+    [InlineData(true, "now() - (2 * 7 + 1)::double * INTERVAL 1 DAY")]
     [InlineData(false, "n * trunc((-0.5)::float)")]
     [InlineData(false, "(30 || ' days')::interval, (1 || ' month')::interval")]
     [InlineData(false, "(1 || ' days')::interval, ('24:00:00 0' || ' days')::interval")]
