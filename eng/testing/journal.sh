@@ -1,11 +1,11 @@
 # shellcheck shell=bash
 # The record of what has passed, for test.sh, eng/record.sh and the checks that it reports.
 #
-# Each state of the sources, without the pages, has a folder. Each part has a journal in it, whose name includes a hash of
-# the pages that the part can read and, for the suite sim, the seed. A line of a journal has an outcome, a class, its number of
-# tests and its seconds. tests/Cairn.TestRunner/ClassJournal.cs adds a line when a class ends. The outcome is passed, failed,
-# skipped, or unsupported if the class skipped tests that this machine cannot run even as root. A last line, "complete SECONDS",
-# says that the part ran to its end without a failure. JOURNAL.runs has the seconds and the machine of each run.
+# Each state of the sources, without the pages and the test projects, has a folder. Each part has a journal in it, whose name includes
+# a hash of the pages and tests that can affect the part and, for the suite sim, the seed. A line of a journal has an outcome, a class,
+# its number of tests and its seconds. tests/Cairn.TestRunner/ClassJournal.cs adds a line when a class ends. The outcome is passed,
+# failed, skipped, or unsupported if the class skipped tests that this machine cannot run even as root. A last line,
+# "complete SECONDS", says that the part ran to its end without a failure. JOURNAL.runs has the seconds and the machine of each run.
 . eng/testing/pages.sh
 
 list_parts() { grep '^[a-z]' tests/suites.txt; }
@@ -16,17 +16,19 @@ list_files() { git ls-files -z --cached --others --exclude-standard -- "$@" 2>/d
 # Prints a hash of the files that the input names. An uncommitted change alters it, and committing that change does not.
 hash_files() { LC_ALL=C sort -zu | { xargs -0 -r sha1sum 2>/dev/null || true; } | sha1sum | cut -c1-12; }
 
+# Prints a hash of everything but the pages: hash_sources [EXCLUDING-PATHSPEC]
 hash_sources() (
   set -o pipefail
-  list_files . "${page_paths[@]/glob/glob,exclude}" | hash_files
+  list_files . "${page_paths[@]/glob/glob,exclude}" "$@" | hash_files
 )
 
 # Without Git, no two runs can be known to have the same sources.
 sources=$(hash_sources) || sources=unknown-$$-$RANDOM
-journals=artifacts/test-journals/$sources
+shared_sources=$(hash_sources ':(glob,exclude)tests/*Tests/**') || shared_sources=$sources
+journals=artifacts/test-journals/$shared_sources
 
 # The same sources get the same seeds, so that repeating a run cannot make a failure disappear.
-sim_seed=${CAIRN_SIM_SEED:-$((16#$(sha1sum <<<"$sources" | cut -c1-7)))}
+sim_seed=${CAIRN_SIM_SEED:-$((16#$(sha1sum <<<"$shared_sources" | cut -c1-7)))}
 
 # Call this once before the functions that take a part. It takes a moment, which a run of single classes saves.
 find_page_readers() { page_readers=$(list_page_readers 2>/dev/null || true); }
@@ -40,10 +42,25 @@ is_untouched_since() { [ -z "$(find artifacts/bin/*/release "${@:2}" -maxdepth 1
 # Succeeds if a build has the present sources: is_current BUILD [FOLDER]
 is_current() { grep -qsxF "$sources" "artifacts/$1.stamp" && is_untouched_since "artifacts/$1.stamp" "${@:2}"; }
 
+# Prints the files of the test projects that can affect a part, each followed by a NUL: list_tests_of PART
+list_tests_of() {
+  local project linked
+  project=$(list_parts | awk -v part="$1" '$1 == part { print $2 }')
+  case $project in
+    # Unit tests check all sources, and the scripts in eng run unit tests.
+    Cairn.UnitTests | '') project='*Tests' ;;
+    memory-drives) project=Cairn.FunctionalTests ;;
+    # The console's journeys use the JavaScript clients.
+    console) project=Cairn.SystemTests ;;
+  esac
+  mapfile -t linked < <(sed -n 's|.*Include="[.][.]/\([^/]*Tests/[^"]*\)".*|tests/\1|p' tests/*/*.csproj 2>/dev/null)
+  list_files ":(glob)tests/$project/**" "${linked[@]}"
+}
+
 journal_of() {
   local seed=''
   [[ $1 != sim/* ]] || seed=.$sim_seed
-  echo "$journals/${1/\//-}.$(list_pages_of "$1" | hash_files)$seed"
+  echo "$journals/${1/\//-}.$({ list_pages_of "$1" && list_tests_of "$1"; } | hash_files)$seed"
 }
 
 # The description is published, so it has no host name. The suffix of a kernel's release can contain one.

@@ -90,6 +90,10 @@ write $tests/Book/DirectTests.cs '[Trait("suite", "interop")]' '// See docs/unre
 write $tests/Book/Steps.cs 'Read(Root, "docs", "indirect.md");'
 write $tests/Other/IndirectTests.cs '[Trait("suite", "interop")]' 'Steps.Run();'
 write $tests/Other/Plugin.cs 'Read("docs/reflected.md");'
+write $tests/Linked.cs 'class Linked;'
+write tests/Cairn.SimulationTests/Cairn.SimulationTests.csproj '<Compile Include="../Cairn.SystemTests/Linked.cs" />'
+write tests/Cairn.UnitTests/GuardTests.cs '[Fact]'
+write tests/Cairn.TestSupport/Helper.cs 'class Helper;'
 commit
 
 # Every part must pass.
@@ -97,13 +101,18 @@ expect 1 'not run' ./test.sh --status
 expect 0 '^5 passed, 0 failed$' ./test.sh all
 expect 0 passed ./test.sh --status
 
-# A page discards the results of its readers, and any other file discards all results.
+# A page discards the results of its readers, a test those of its project, and any other file all results.
 expect_discarded docs/unread.md 'gate/unit release/all'
 expect_discarded docs/new.md 'gate/unit release/all'
 expect_discarded README.md 'gate/unit release/all'
 expect_discarded docs/direct.md 'gate/unit interop/book release/all'
 expect_discarded docs/indirect.md 'gate/unit interop/rest release/all'
 expect_discarded docs/reflected.md 'gate/unit interop/book interop/rest release/all'
+expect_discarded tests/Cairn.UnitTests/GuardTests.cs 'gate/unit'
+expect_discarded tests/Cairn.SimulationTests/NewTests.cs 'gate/unit sim/all'
+expect_discarded $tests/Book/Steps.cs 'gate/unit interop/book interop/rest release/all'
+expect_discarded $tests/Linked.cs 'gate/unit sim/all interop/book interop/rest release/all'
+expect_discarded tests/Cairn.TestSupport/Helper.cs 'gate/unit sim/all interop/book interop/rest release/all'
 expect_discarded src/code.txt 'gate/unit sim/all interop/book interop/rest release/all'
 expect_discarded src/README.md 'gate/unit sim/all interop/book interop/rest release/all'
 
@@ -159,6 +168,6 @@ expect 0 '^gate/unit +1 +[0-9]+ +2 ' eng/record.sh
 # A test that computes the name of a page counts as a reader of every page.
 write $tests/Book/ComputedTests.cs '[Trait("suite", "interop")]' 'Read($"docs/{page}.md");'
 commit
-expect 0 '^5 passed' ./test.sh --continue all
+expect 0 '^4 passed' ./test.sh --continue all
 expect_discarded docs/unread.md 'gate/unit interop/book release/all'
 echo 'All checks passed.'
