@@ -11,7 +11,7 @@ internal static partial class Log
     [LoggerMessage(8002, LogLevel.Warning, "{Work} failed and will be retried: {Problem}")]
     public static partial void WorkFails(ILogger logger, string work, string problem);
 
-    [LoggerMessage(8003, LogLevel.Information, "{Work} has resumed")]
+    [LoggerMessage(8003, LogLevel.Information, "{Work} is no longer failing")]
     public static partial void WorkGoesOn(ILogger logger, string work);
 
     [LoggerMessage(8004, LogLevel.Error, "{Work} failed with an unexpected error and will be retried")]

@@ -82,7 +82,9 @@ public sealed class FolderFiles(string root) : IBackupFiles
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw new BackupException($"The backup cannot be written: {failure.Message.TrimEnd('.')}. Any earlier runs are intact.");
+            string remedy = failure is UnauthorizedAccessException ? " Choose a directory that this user can write to." : "";
+            throw new BackupException(
+                $"The backup cannot be written: {failure.Message.TrimEnd('.')}. Any earlier runs are intact.{remedy}");
         }
         finally
         {

@@ -2,6 +2,7 @@ using Cairn.Backup;
 using Cairn.Backup.Format;
 using Cairn.Backup.Runs;
 using Cairn.Cli.Backup.Buckets;
+using Cairn.Cli.Output;
 using Cairn.Client.Admin;
 using Cairn.Client.Copying;
 using Cairn.Client.S3;
@@ -204,6 +205,6 @@ internal sealed partial class BucketBackup(
             : [.. _run.Settings, new(start, settings)],
         Unread = [.. _unread],
         Summary = $"saved {progress.Describe()} by {method}"
-            + (progress.FailureCount > 0 ? $"; {progress.FailureCount} keys NOT saved" : ""),
+            + (progress.FailureCount > 0 ? $"; {Counts.Of(progress.FailureCount, "key")} NOT saved" : ""),
     };
 }

@@ -6,5 +6,6 @@ namespace Cairn.Cli.Backup;
 /// <summary>Formats the progress of a backup command.</summary>
 internal static class ProgressText
 {
-    public static string Describe(this BackupProgress progress) => $"{progress.VersionCount} versions, {ByteSize.Format(progress.Bytes)}";
+    public static string Describe(this BackupProgress progress) =>
+        $"{Counts.Of(progress.VersionCount, "version")}, {ByteSize.Format(progress.Bytes)}";
 }

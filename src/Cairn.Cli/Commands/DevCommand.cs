@@ -71,6 +71,13 @@ internal static class DevCommand
             return ExitCodes.Usage;
         }
 
+        if (Enumerable.Range(1, plan.Nodes).Select(plan.PortOf).FirstOrDefault(port => !DevPlan.IsFree(port)) is > 0 and int taken)
+        {
+            await Console.Error.WriteLineAsync(
+                $"cairn dev: port {taken} is not available. Stop the node or program that uses it, or choose other ports with --port.");
+            return ExitCodes.Unavailable;
+        }
+
         using var stop = new CancellationTokenSource();
         using PosixSignalRegistration onInterrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
         using PosixSignalRegistration onTerminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);

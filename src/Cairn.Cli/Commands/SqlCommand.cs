@@ -178,7 +178,9 @@ internal sealed class SqlCommand
         }
         catch (HttpRequestException failure)
         {
-            await Console.Error.WriteLineAsync($"cairn sql: {endpoint} is not responding: {failure.GetBaseException().Message}");
+            await Console.Error.WriteLineAsync(
+                $"cairn sql: {endpoint} is not responding: {failure.GetBaseException().Message.TrimEnd('.')}. Check --endpoint, "
+                + "and that the node serves tables. 'cairn server' lists them when it starts, and 'cairn dev' serves none.");
             return ExitCodes.Unavailable;
         }
     }

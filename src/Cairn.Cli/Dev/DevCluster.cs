@@ -1,4 +1,5 @@
 using Cairn.Cli.Credentials;
+using Cairn.Cli.Output;
 
 namespace Cairn.Cli.Dev;
 
@@ -18,8 +19,7 @@ internal sealed class DevCluster(DevPlan plan, TextWriter output)
         DevSecrets secrets = DevSecrets.ReadOrMake(plan.SecretsFile);
         DevNode[] nodes = [.. Enumerable.Range(1, plan.Nodes).Select(
             number => new DevNode(plan, number, secrets, TextWriter.Synchronized(output)))];
-        string nodeCount = plan.Nodes == 1 ? "1 node" : $"{plan.Nodes} nodes";
-        string driveCount = plan.DrivesPerNode == 1 ? "1 drive" : $"{plan.DrivesPerNode} drives";
+        (string nodeCount, string driveCount) = (Counts.Of(plan.Nodes, "node"), Counts.Of(plan.DrivesPerNode, "drive"));
         output.WriteLine($"Starting {nodeCount} with {driveCount} each in {plan.Folder}; press Ctrl+C to stop");
         Task all = Task.WhenAll(nodes.Select(node => node.RunAsync(stop))); // (2), (4)
         try
@@ -27,7 +27,7 @@ internal sealed class DevCluster(DevPlan plan, TextWriter output)
             await WaitReadyAsync(stop);
             using LocalNode? note = LocalNode.TryAnnounce(
                 plan.SecretsFile, Enumerable.Range(1, plan.Nodes).Select(node => plan.EndpointOf(node).ToString()));
-            await TellAsync(secrets); // (3)
+            await TellAsync(nodes, secrets); // (3)
             await all;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -65,11 +65,11 @@ internal sealed class DevCluster(DevPlan plan, TextWriter output)
         }
     }
 
-    private async Task TellAsync(DevSecrets secrets)
+    private async Task TellAsync(DevNode[] nodes, DevSecrets secrets)
     {
-        for (int node = 1; node <= plan.Nodes; node++)
+        foreach (DevNode node in nodes)
         {
-            await output.WriteLineAsync($"  node{node}       {plan.EndpointOf(node)}  log {plan.FolderOf(node)}/log");
+            await output.WriteLineAsync($"  {node.Description}");
         }
 
         await output.WriteLineAsync($"  Access key  {secrets.AccessKey}");

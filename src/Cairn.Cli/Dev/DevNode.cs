@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Cairn.Cli.Output;
 using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Cli.Dev;
@@ -12,6 +13,14 @@ internal sealed class DevNode(DevPlan plan, int number, DevSecrets secrets, Text
 
     // What has run for so long did not fail to start.
     private static readonly TimeSpan GoodRun = TimeSpan.FromSeconds(10);
+
+    // The console gets its usual port, unless another program has that.
+    private readonly int _consolePort = DevPlan.IsFree(plan.PortOf(number) + 1) ? plan.PortOf(number) + 1 : 0;
+    private volatile string? _lastLine;
+
+    /// <summary>Where the node serves, and where its log is.</summary>
+    public string Description => $"{Name,-12}{plan.EndpointOf(number)}"
+        + (_consolePort == 0 ? "" : $"  console http://127.0.0.1:{_consolePort}/") + $"  log {LogFile}";
 
     private string Name => $"node{number}";
 
@@ -47,6 +56,7 @@ internal sealed class DevNode(DevPlan plan, int number, DevSecrets secrets, Text
             return problem;
         }
 
+        _lastLine = null;
         await using var log = new StreamWriter(LogFile, append: true) { AutoFlush = true };
         TextWriter lines = TextWriter.Synchronized(log);
         process.OutputDataReceived += (_, line) => Write(lines, line.Data);
@@ -59,7 +69,7 @@ internal sealed class DevNode(DevPlan plan, int number, DevSecrets secrets, Text
         {
             ExitCodes.Success => "has stopped",
             ExitCodes.Restart => "exited for a restart",
-            int code => $"exited with code {code} (see {LogFile})",
+            int code => $"exited with code {code} (see {LogFile}){(_lastLine is null ? "" : $" after \"{SafeText.Of(_lastLine)}\"")}",
         };
     }
 
@@ -73,7 +83,7 @@ internal sealed class DevNode(DevPlan plan, int number, DevSecrets secrets, Text
             WorkingDirectory = plan.FolderOf(number),
         };
         foreach (string argument in (IEnumerable<string>)
-            ["server", "--address", plan.AddressOf(number), "--console-address", "127.0.0.1:0", .. plan.DriveArguments()])
+            ["server", "--address", plan.AddressOf(number), "--console-address", $"127.0.0.1:{_consolePort}", .. plan.DriveArguments()])
         {
             start.ArgumentList.Add(argument);
         }
@@ -99,11 +109,12 @@ internal sealed class DevNode(DevPlan plan, int number, DevSecrets secrets, Text
         }
     }
 
-    private static void Write(TextWriter log, string? line)
+    private void Write(TextWriter log, string? line)
     {
         if (line is not null)
         {
             log.WriteLine(line);
+            _lastLine = line;
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 
 namespace Cairn.Cli.Dev;
 
@@ -25,11 +26,26 @@ internal sealed record DevPlan
 
     public string SecretsFile => Path.Combine(Folder, "credentials");
 
+    public static bool IsFree(int port)
+    {
+        using TcpListener listener = new(IPAddress.Loopback, port);
+        try
+        {
+            listener.Start();
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+
     /// <param name="node">From 1.</param>
     public string FolderOf(int node) => Path.Combine(Folder, string.Create(CultureInfo.InvariantCulture, $"node{node}"));
 
-    public string AddressOf(int node) =>
-        string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{FirstPort + ((node - 1) * PortStep)}");
+    public int PortOf(int node) => FirstPort + ((node - 1) * PortStep);
+
+    public string AddressOf(int node) => string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{PortOf(node)}");
 
     public Uri EndpointOf(int node) => new($"http://{AddressOf(node)}");
 

@@ -9,7 +9,7 @@ internal static class HealText
     public static string Describe(HealReport report) => string.Create(
         CultureInfo.InvariantCulture,
         $"{report.Bucket ?? "all buckets"}{(report.Prefix is { } prefix ? $"/{prefix}" : "")}, "
-        + $"{(report.Verify ? "with" : "without")} reading the data, started {report.Started.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
+        + $"{(report.Verify ? "including" : "without")} the data, started {report.Started.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
 
     public static string ProgressOf(HealReport report)
     {

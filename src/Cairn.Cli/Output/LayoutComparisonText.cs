@@ -53,7 +53,7 @@ internal static class LayoutComparisonText
         string[] parts =
         [
             .. units.Where(part => part.Count > 0)
-                .Select(part => $"{part.Count} {part.Unit}{(part.Count == 1 ? "" : "s")}"),
+                .Select(part => Counts.Of(part.Count, part.Unit)),
         ];
         string exception = margin.Drives == 0 ? ", but no disk" : "";
         return parts.Length == 0 ? "no failure" : string.Join(" or ", parts) + exception;

@@ -38,7 +38,7 @@ internal static class LayoutText
             {
                 string zone = candidate.Zone is null ? "" : $" in zone {SafeText.Of(candidate.Zone)}";
                 output.WriteLine(
-                    $"{candidate.Node}{zone} with {candidate.Drives.Count} drives is waiting to join; "
+                    $"{candidate.Node}{zone} with {Counts.Of(candidate.Drives.Count, "drive")} is waiting to join; "
                     + "see cairn admin layout plan");
             }
         }

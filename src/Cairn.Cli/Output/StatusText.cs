@@ -134,5 +134,5 @@ internal static class StatusText
         node.IsSuspect ? $"{node.State}, silent" : node.IsUnreachable ? $"{node.State}, unreachable from this node" : node.State;
 
     private static string Seconds(double? seconds) =>
-        seconds is { } value ? string.Create(CultureInfo.InvariantCulture, $"{value:F1} s") : "-";
+        seconds is { } value ? string.Create(CultureInfo.InvariantCulture, $"{(Math.Abs(value) < 0.05 ? 0 : value):F1} s") : "-";
 }

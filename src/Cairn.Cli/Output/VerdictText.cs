@@ -38,7 +38,7 @@ internal static class VerdictText
             $"{verdict.SpareShards} of {verdict.ParityShards} redundant shards are available for the least protected data."));
         if (verdict.Safety is { } safety)
         {
-            Write(safety, verdict.DrivesOnOneDevice is null ? "a drive" : "a disk", output);
+            Write(safety, verdict.DrivesOnOneDevice is null ? "a drive" : "a shared disk", output);
         }
 
         if (verdict.DrivesOnOneDevice is { } shared)
@@ -84,7 +84,7 @@ internal static class VerdictText
         if (safety.SpareVoters is { } voters && voters < safety.Reads?.Nodes)
         {
             output.WriteLine(
-                $"Starting a node needs a majority of the voters, which survives the loss of {Count(voters, "node")}.");
+                $"Starting a node needs a majority of the voters, which survives the loss of {Counts.Of(voters, "node")}.");
         }
 
         foreach (ZoneReport zone in safety.ByZone ?? [])
@@ -133,15 +133,15 @@ internal static class VerdictText
             return $"do not survive the loss of {weakest}";
         }
 
-        List<string> units = margin.Drives == 0 ? [] : [Count(margin.Drives, "drive")];
+        List<string> units = margin.Drives == 0 ? [] : [Counts.Of(margin.Drives, "drive")];
         if (safety.Nodes > 1)
         {
-            units.Add(Count(margin.Nodes, "node"));
+            units.Add(Counts.Of(margin.Nodes, "node"));
         }
 
         if (safety.Zones > 1)
         {
-            units.Add(Count(margin.Zones, "zone"));
+            units.Add(Counts.Of(margin.Zones, "zone"));
         }
 
         return $"survive the loss of {string.Join(", or ", units)}"
@@ -155,14 +155,12 @@ internal static class VerdictText
         _ => "drive",
     };
 
-    private static string Count(int number, string unit) =>
-        string.Create(CultureInfo.InvariantCulture, $"{number} {unit}{(number == 1 ? "" : "s")}");
-
     private static string FormatAge(double seconds) => TimeSpan.FromSeconds(seconds) switch
     {
         { Days: > 0 } age => $"{age.Days} d {age.Hours} h",
         { Hours: > 0 } age => $"{age.Hours} h {age.Minutes} min",
-        var age => $"{age.Minutes} min {age.Seconds} s",
+        { Minutes: > 0 } age => $"{age.Minutes} min {age.Seconds} s",
+        var age => $"{age.Seconds} s",
     };
 
     private static string Count(int partitions, VerdictReport verdict) =>

@@ -136,7 +136,7 @@ internal sealed class SqlSession(TablesClient client, string format)
         int hidden = ResultTable.Write(Console.Out, NamesOf(page), rows, width);
         string count = page.GetProperty("has_more").GetBoolean()
             ? $"First {rows.Length} rows shown; use --format csv to get all rows"
-            : $"{rows.Length} {(rows.Length == 1 ? "row" : "rows")}";
+            : Counts.Of(rows.Length, "row");
         string seconds = Stopwatch.GetElapsedTime(began).TotalSeconds.ToString("0.00", CultureInfo.InvariantCulture);
         Console.Error.WriteLine($"{count}{(hidden > 0 ? $"; {hidden} more columns do not fit" : "")} ({seconds} s)");
         if (page.TryGetProperty("warnings", out JsonElement warnings))

@@ -17,7 +17,7 @@ internal sealed class TablesException(string message) : Exception(message)
     /// <summary>The message for a terminal, with the line of the mistake and a mark below its place.</summary>
     public string Describe()
     {
-        IEnumerable<string> lines = Message.Split('\n').Select(SafeText.Of);
+        IEnumerable<string> lines = Message.Replace("\t", "  ").Split('\n').Select(SafeText.Of);
         if (Place is var (before, after))
         {
             string start = SafeText.Of(before.Split('\n')[^1].Replace('\t', ' '));

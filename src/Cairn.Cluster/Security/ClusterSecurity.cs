@@ -11,16 +11,21 @@ namespace Cairn.Cluster.Security;
 /// </remarks>
 public abstract class ClusterSecurity
 {
+    private const string ClusterSecretName = "cluster secret";
+
     private protected ClusterSecurity()
     {
     }
 
     /// <summary>Uses a shared secret, which is never sent. Each connection derives its own keys from it.</summary>
+    /// <param name="secret">The secret.</param>
+    /// <param name="name">What messages call the setting that it comes from.</param>
     /// <exception cref="ArgumentException">The secret is too short to withstand guessing.</exception>
-    public static ClusterSecurity WithSecret(string secret) => new SecretSecurity(ClusterSecret.Parse(secret));
+    public static ClusterSecurity WithSecret(string secret, string name = ClusterSecretName) =>
+        new SecretSecurity(ClusterSecret.Parse(secret), name);
 
     /// <summary>Uses a shared secret that can change. A change does not affect open connections.</summary>
-    public static ClusterSecurity WithCurrentSecret(Func<string> secret) => new RenewedSecurity(secret);
+    public static ClusterSecurity WithCurrentSecret(Func<string> secret, string name) => new RenewedSecurity(secret, name);
 
     /// <summary>
     /// Uses mutual TLS with ca.crt, node.crt and node.key (PEM) from a folder, and reloads them when they change.

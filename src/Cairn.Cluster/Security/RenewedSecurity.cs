@@ -3,11 +3,11 @@ using Cairn.Cluster.Transport;
 namespace Cairn.Cluster.Security;
 
 /// <summary>Authenticates each new connection with the secret that is current at that time.</summary>
-internal sealed class RenewedSecurity(Func<string> secret) : ClusterSecurity
+internal sealed class RenewedSecurity(Func<string> secret, string name) : ClusterSecurity
 {
     internal override ValueTask<SecuredStream> ConnectAsync(Stream stream, NodeAddress address, CancellationToken cancellationToken) =>
-        WithSecret(secret()).ConnectAsync(stream, address, cancellationToken);
+        WithSecret(secret(), name).ConnectAsync(stream, address, cancellationToken);
 
     internal override ValueTask<SecuredStream> AcceptAsync(Stream stream, CancellationToken cancellationToken) =>
-        WithSecret(secret()).AcceptAsync(stream, cancellationToken);
+        WithSecret(secret(), name).AcceptAsync(stream, cancellationToken);
 }

@@ -16,7 +16,7 @@ namespace Cairn.Cluster.Security;
 /// There is no forward secrecy: anyone who learns the secret later can decrypt recorded traffic. Use certificates to
 /// prevent that.
 /// </remarks>
-internal sealed class SecretSecurity(ClusterSecret secret) : ClusterSecurity
+internal sealed class SecretSecurity(ClusterSecret secret, string name) : ClusterSecurity
 {
     private const int HeadSize = 16;
     private const int NonceSize = 32;
@@ -51,7 +51,7 @@ internal sealed class SecretSecurity(ClusterSecret secret) : ClusterSecurity
             if (!await IsProvedAsync(stream, "server"u8.ToArray(), transcript, cancellationToken))
             {
                 throw new TransportException(
-                    TransportFault.Unauthenticated, $"{address} does not know the cluster secret of this node.");
+                    TransportFault.Unauthenticated, $"{address} does not know the {name} of this node.");
             }
 
             return Secure(stream, transcript, isServer: false);
@@ -60,7 +60,7 @@ internal sealed class SecretSecurity(ClusterSecret secret) : ClusterSecurity
         {
             throw new TransportException(
                 TransportFault.Unauthenticated,
-                $"{address} closed the connection without authenticating. Check that both nodes have the same cluster secret.",
+                $"{address} closed the connection without authenticating. Check that both sides have the same {name}.",
                 e);
         }
     }
@@ -86,7 +86,7 @@ internal sealed class SecretSecurity(ClusterSecret secret) : ClusterSecurity
             // (3)
             if (!await IsProvedAsync(stream, "client"u8.ToArray(), transcript, cancellationToken))
             {
-                throw new TransportException(TransportFault.Unauthenticated, "the peer does not know the cluster secret");
+                throw new TransportException(TransportFault.Unauthenticated, $"the peer does not know the {name}");
             }
 
             // (4)
@@ -125,15 +125,15 @@ internal sealed class SecretSecurity(ClusterSecret secret) : ClusterSecurity
         RandomNumberGenerator.Fill(greeting.Slice(HeadSize, NonceSize));
     }
 
-    private static void CheckGreeting(ReadOnlySpan<byte> greeting, string who)
+    private void CheckGreeting(ReadOnlySpan<byte> greeting, string who)
     {
         if (!greeting.StartsWith(Magic))
         {
             throw new TransportException(
                 TransportFault.Malformed,
                 greeting[0] == Tls
-                    ? $"{who} uses certificates, but this node uses a cluster secret"
-                    : $"{who} does not use the cluster protocol");
+                    ? $"{who} uses certificates, but this node uses a {name}"
+                    : $"{who} does not use the cluster protocol; check the port");
         }
 
         if (greeting[Magic.Length] != Version)

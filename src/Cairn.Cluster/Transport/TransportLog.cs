@@ -17,7 +17,7 @@ internal static partial class TransportLog
     [LoggerMessage(3003, LogLevel.Error, "Operation {Operation} of service {Service} failed for {Peer}")]
     public static partial void CallFailed(ILogger logger, Exception exception, string peer, byte service, byte operation);
 
-    [LoggerMessage(3004, LogLevel.Warning, "Refused {Peer} on the cluster port ({Count} refusals so far): {Reason}")]
+    [LoggerMessage(3004, LogLevel.Warning, "Refused a connection from {Peer} ({Count} so far): {Reason}")]
     public static partial void PeerRefused(ILogger logger, string peer, long count, string reason);
 
     [LoggerMessage(3005, LogLevel.Error, "The certificates in {Folder} cannot be read; the previous ones remain in use: {Reason}")]

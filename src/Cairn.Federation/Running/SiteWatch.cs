@@ -180,7 +180,13 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
     {
         if (StateOf(running.Members.FindHeard(other.Id)) is var state && state != _told)
         {
-            Log.SiteChanged(_site.Logger, other.Name, (_told = state).ToString().ToLowerInvariant());
+            _told = state;
+            Log.SiteChanged(_site.Logger, other.Name, state switch
+            {
+                SiteState.Leaving => "shutting down",
+                SiteState.Failed => "unreachable",
+                _ => state.ToString().ToLowerInvariant(),
+            });
         }
 
         long asked = _site.Time.GetTimestamp();

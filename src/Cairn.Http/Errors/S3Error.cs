@@ -185,7 +185,10 @@ public sealed record S3Error(string Code, int Status, string Message)
         "An Object Lock configuration is present on this bucket, so the versioning state cannot be changed.");
 
     public static readonly S3Error InvalidBucketName = new(
-        "InvalidBucketName", 400, "The specified bucket is not valid.");
+        "InvalidBucketName",
+        400,
+        "The specified bucket is not valid. A name has 3 to 63 lowercase letters, digits, periods and hyphens, "
+            + "and begins and ends with a letter or digit.");
 
     public static readonly S3Error InvalidBucketOwner = new(
         "InvalidBucketOwnerAWSAccountID",

@@ -9,8 +9,8 @@ internal static partial class Log
     [LoggerMessage(4000, LogLevel.Information, "Waiting for {What}")]
     public static partial void Waiting(ILogger logger, string what);
 
-    [LoggerMessage(4001, LogLevel.Information, "The layout has changed (epoch {Epoch}, new drives: {Drives})")]
-    public static partial void LayoutTaken(ILogger logger, long epoch, int drives);
+    [LoggerMessage(EventId = 4001, Message = "The layout has changed (epoch {Epoch}, new drives: {Drives})")]
+    public static partial void LayoutTaken(ILogger logger, LogLevel level, long epoch, int drives);
 
     [LoggerMessage(
         4002,

@@ -298,9 +298,12 @@ public sealed class StoreFormation : IAsyncDisposable
         IDrive[] added = [.. _own.Among(fresh)];
         await FreshDrives.EndRecoveryAsync(added, next);
         await Store.Layouts.TakeLayoutAsync(next, [.. arrived, .. added]);
+
+        // A new store records its features in the layout, which is of no interest to its operator.
+        bool isSetup = _formed.IsNewStore && next.Drives.SequenceEqual(Layout.Drives);
         Layout = next;
         _own.Standing.Take(next);
-        Log.LayoutTaken(_logger, next.Epoch, fresh.Length);
+        Log.LayoutTaken(_logger, isSetup ? LogLevel.Debug : LogLevel.Information, next.Epoch, fresh.Length);
     }
 
     private static async Task<NodeDescription> DescribeAsync(StoreFormationParts parts, CancellationToken stop)

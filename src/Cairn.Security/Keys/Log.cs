@@ -6,7 +6,7 @@ namespace Cairn.Security.Keys;
 internal static partial class Log
 {
     [LoggerMessage(
-        5000, LogLevel.Information, "Read the master keys from {Source} ({Count} in all); new objects are encrypted with {Name}")]
+        5000, LogLevel.Information, "Read the master keys from {Source} ({Count} in all); the default for encrypted objects is {Name}")]
     public static partial void Read(ILogger logger, string source, int count, string name);
 
     [LoggerMessage(

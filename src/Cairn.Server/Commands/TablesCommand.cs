@@ -54,7 +54,9 @@ internal static class TablesCommand
             var variables = ServerCommand.Variables;
             ServiceModel model = TableServiceSettings.ReadForKey(flags.Bind(parsed), variables, out IReadOnlyList<string> problems);
             ServerOptions server = ServerOptions.Read([], flags.Bind(parsed), variables.GetValueOrDefault, variables.Keys);
-            string path = server[ServerSettings.CredentialsFile] ?? Path.Combine(server.ServiceFolder ?? ".", ".cairn-credentials");
+            string[] folders = server.ServiceFolder is { } folder ? [folder] : [".", "data"];
+            string? path = server[ServerSettings.CredentialsFile]
+                ?? folders.Select(each => Path.Combine(each, ".cairn-credentials")).FirstOrDefault(File.Exists);
             string? key = problems.Count > 0 ? throw new InvalidOperationException(problems[0]) : model.FindDerivedKey(() =>
                 server[ServerSettings.RootPassword] ?? (File.Exists(path) ? CredentialsFile.Read(path).Password : null)
                 ?? throw new InvalidOperationException("Set CAIRN_ROOT_PASSWORD to the node's password, or pass --credentials-file."));

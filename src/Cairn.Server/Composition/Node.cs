@@ -118,13 +118,14 @@ internal sealed class Node : IAsyncDisposable
         string[] paths = [.. model.Topology.AsGiven.Where(own.Endpoints.Contains).Select(model.GetDrivePath)];
         RememberedDriveFile known = new(model.StateDirectory ?? RememberedDriveFile.FolderAbove(paths));
         LocalDriveSet drives = await OwnDriveOpening.OpenAsync(paths, OptionsOf(model, environment, known, paths), logger, stop); // (2)
+        DriveLog driveLog = new(logger, drives.Bays);
         try
         {
             MasterKeyring masterKeys = new(environment);
             StoreFormation formation = await FormAsync( // (3)
                 model, PartsOf(model, own, drives, environment, logs) with { MasterKeys = masterKeys }, stop);
             await OwnDriveOpening.RememberAsync(drives, known, logger); // (4)
-            (ObjectStore store, DriveLog driveLog) = (formation.Store, new(logger, drives.Bays));
+            ObjectStore store = formation.Store;
             driveLog.Follow(store);
             await formation.SetUpNewStoreAsync(isRestored: model.Backup.RestoreFrom is not null, stop);
             var recovery = await NodeRecovery.OpenAsync(model, root, formation, (own.Name, environment, masterKeys, audit), logger, stop);
@@ -172,6 +173,7 @@ internal sealed class Node : IAsyncDisposable
         }
         catch
         {
+            driveLog.Unfollow();
             await drives.DisposeAsync();
             throw;
         }
@@ -188,7 +190,11 @@ internal sealed class Node : IAsyncDisposable
     {
         Parts.Serving.Leave();
         Tables?.Leave();
-        Log.Leaving(_logger, model.LeaveTime.TotalSeconds);
+        if (model.LeaveTime > TimeSpan.Zero)
+        {
+            Log.Leaving(_logger, model.LeaveTime.TotalSeconds);
+        }
+
         Task delay = Task.Delay(model.LeaveTime);
         if (_formation.Connections is { } connections)
         {

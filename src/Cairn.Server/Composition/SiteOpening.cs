@@ -30,9 +30,12 @@ public static class SiteOpening
         ArgumentNullException.ThrowIfNull(environment);
         ArgumentNullException.ThrowIfNull(logs);
         ILogger logger = logs.CreateLogger("Cairn.Sites");
-        ClusterSecurity security = model is { Certificates: null, Secret: null }
-            ? Follow(credentials)
-            : ClusterSecurity.From(Mark + model.Secret?.Trim(), model.Certificates, environment.Time, logger);
+        ClusterSecurity security = model switch
+        {
+            { Certificates: { Length: > 0 } folder } => ClusterSecurity.WithCertificates(folder, environment.Time, logger),
+            { Certificates: null, Secret: null } => Follow(credentials),
+            _ => ClusterSecurity.WithSecret(Mark + model.Secret?.Trim(), "site secret"),
+        };
         RefusalLog refusals = new(environment.Time, logger);
         TcpOptions tcp = new() { Connections = environment.Connections };
         IPAddress host = model.Listen.Host ?? (Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any);
@@ -65,7 +68,9 @@ public static class SiteOpening
         Lock gate = new();
         Credential root = credentials.Root;
         string secret = Derive(root);
-        return ClusterSecurity.WithCurrentSecret(() =>
+        return ClusterSecurity.WithCurrentSecret(ReadSecret, "site secret or root credential");
+
+        string ReadSecret()
         {
             lock (gate)
             {
@@ -77,7 +82,7 @@ public static class SiteOpening
 
                 return Mark + secret;
             }
-        });
+        }
     }
 
     private static string Derive(Credential root) =>

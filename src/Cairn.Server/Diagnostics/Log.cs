@@ -8,7 +8,7 @@ namespace Cairn.Server.Diagnostics;
 /// <summary>What the host tells an operator. Event ids from 9000.</summary>
 internal static partial class Log
 {
-    [LoggerMessage(9000, LogLevel.Information, "Kernels checked: {Kernels}")]
+    [LoggerMessage(9000, LogLevel.Information, "Erasure coding and checksums have passed their self-test ({Kernels})")]
     public static partial void KernelsChecked(ILogger logger, string kernels);
 
     [LoggerMessage(9001, LogLevel.Information, "Drive {Name} is {State}")]
@@ -39,7 +39,7 @@ internal static partial class Log
     [LoggerMessage(
         9006,
         LogLevel.Information,
-        "Drive {Name}: healed and verified, {Objects} values with {Bytes} bytes in {Seconds:F1} s")]
+        "Drive {Name}: healed and verified in {Seconds:F1} s (records: {Objects}, bytes of shards: {Bytes})")]
     public static partial void Healed(ILogger logger, string name, long objects, long bytes, double seconds);
 
     [LoggerMessage(

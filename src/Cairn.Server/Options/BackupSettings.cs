@@ -28,7 +28,7 @@ internal sealed class BackupSettings(ServerOptions options, string[] drives, Act
         "BACKUP_KEY",
         "key",
         "The key that encrypts the whole-store backup. Keep a copy elsewhere: nothing can be restored without it.",
-        "32 bytes in base64; generate them with 'openssl rand -base64 32'")
+        "32 bytes in base64; for a new backup, generate them with 'openssl rand -base64 32'")
     {
         IsSecret = true,
     };
@@ -172,7 +172,9 @@ internal sealed class BackupSettings(ServerOptions options, string[] drives, Act
 
         if (BackupKey.TryParse(options[Key]) is not { } key)
         {
-            refuse(Key, options[Key] is null ? $"it is required with {setting.Flag}" : "it is not a valid key", null);
+            string which = setting == RestoreFrom ? "the key that the backup was written with" : "the key";
+            string missing = $"it is required with {setting.Flag}. Set CAIRN_BACKUP_KEY_FILE to a file with {which}";
+            refuse(Key, options[Key] is null ? missing : "it is not a valid key", null);
             return null;
         }
 

@@ -19,8 +19,8 @@ public sealed class SavedStore(BucketArchive archive, BackupRun run, RestorePoin
         RestorePoint[] points = await RestorePoint.ListAsync(archive, run, cancellationToken).ToArrayAsync(cancellationToken);
         if (points.Length == 0)
         {
-            throw new BackupException("This location has no finished backup of a whole store. Check it with 'cairn backup list'. "
-                + "To restore a backup of single buckets, use 'cairn backup restore'.");
+            throw new BackupException("This location does not exist, or has no finished backup of a whole store. Check its spelling, "
+                + "and list it with 'cairn backup list'. To restore a backup of single buckets, use 'cairn backup restore'.");
         }
 
         RestorePoint point = (time is { } wanted ? RestorePoint.FindAt(points, wanted) : points[^1])

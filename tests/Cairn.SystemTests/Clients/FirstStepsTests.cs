@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using Cairn.SystemTests.Events;
 using Cairn.SystemTests.Harness;
@@ -68,6 +70,51 @@ public sealed partial class FirstStepsTests : IDisposable
         The_commands_of_a_page_print_what_it_shows("start/first-cluster");
 
     [Fact]
+    [Nodes(2)]
+    public async Task The_page_on_two_sites_prints_what_it_shows()
+    {
+        File.WriteAllText(_home.Combine(LogName), "");
+        List<Process> sites = [];
+        try
+        {
+            foreach (PageStep step in PageStep.ReadAll("docs/start/first-sites.md"))
+            {
+                if (!step.Commands.Contains("cairn server", StringComparison.Ordinal))
+                {
+                    // The third terminal keeps the settings that it has read.
+                    await RunAsync(sites.Count == 0 ? step : step with { Commands = $". ./sites.env\n{step.Commands}" });
+                    continue;
+                }
+
+                sites.Add(_shell.Start(["-c", $"exec >>{LogName} 2>&1\n{LoopbackAddress().Replace(step.Commands, MoveAddress)}"]));
+                await Eventually.HoldsAsync(() => sites[^1].HasExited || ReadLog().Split("\nReady").Length > sites.Count);
+                Assert.False(sites[^1].HasExited, ReadLog());
+            }
+        }
+        finally
+        {
+            foreach (Process site in sites)
+            {
+                site.Kill(entireProcessTree: true);
+                await site.WaitForExitAsync(CancellationToken.None);
+                site.Dispose();
+            }
+
+            TestContext.Current.TestOutputHelper?.WriteLine(ReadLog());
+        }
+    }
+
+    [Fact]
+    public async Task A_trial_cluster_names_a_port_that_is_taken_and_does_not_start()
+    {
+        using TcpListener other = new(IPAddress.Loopback, _port + 10);
+        other.Start();
+        ProgramResult result = await _shell.RunAsync(["-c", $"cairn dev --port {_port}"]);
+        Assert.Equal(3, result.ExitCode);
+        Assert.Contains($"port {_port + 10} is not available", result.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public Task The_page_on_Kafka_leads_from_a_topic_to_a_query()
     {
         ForeignProgram.Require(Kcat.FilePath);
@@ -86,9 +133,9 @@ public sealed partial class FirstStepsTests : IDisposable
     {
         string commands = LoopbackAddress().Replace(step.Commands, MoveAddress);
         string[] arguments = ["-e", "-o", "pipefail", "-c", $"exec 2>&1\n{commands}"];
-        if (commands is "cairn admin verdict" or "cairn sql source list")
+        if (commands is "cairn admin verdict" or "cairn sql source list" || commands.Contains("cat s3://letters", StringComparison.Ordinal))
         {
-            // Both follow an event after a moment, and the verdict's exit code is 4 while a drive is missing.
+            // These follow an event after a moment, and the verdict's exit code is 4 while a drive is missing.
             await Eventually.HoldsAsync(async () => Shows(await _shell.RunAsync(arguments), step), step.Output[0]);
             return;
         }

@@ -27,7 +27,7 @@ public sealed class MinioAdminTests
             program);
         TestContext.Current.TestOutputHelper?.WriteLine(said.Output);
         Assert.Matches("(?s)2 B Used, 1 Bucket, 1 Object.*4 drives online, 0 drives offline, EC:2", said.Output);
-        Assert.Matches("(?s)[1-9][0-9]* shards and records checked.*Kernels checked", said.Output);
+        Assert.Matches("(?s)[1-9][0-9]* shards and records checked.*passed their self-test", said.Output);
         Assert.Matches("'get-config-kv'.*cairn admin settings", said.Errors);
     }
 }

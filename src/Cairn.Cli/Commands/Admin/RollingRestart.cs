@@ -27,7 +27,18 @@ internal sealed class RollingRestart(NodeAccess nodes, NodeRestart restart, Text
             output.WriteLine($"Skipping {left.Name}, which no longer has drives in the store");
         }
 
-        string[] unfit = [.. status.Nodes.Where(node => HasDrives(node) && !IsFit(node)).Select(node => $"{node.Name} is {node.State}")];
+        if (status.Nodes is [{ Address: null }])
+        {
+            errors.WriteLine($"{Name}: a single node cannot restart without interrupting its clients. Nothing was restarted. "
+                + "Omit --rolling if a supervisor runs the node, or else stop it and start it again.");
+            return ExitCodes.Findings;
+        }
+
+        string[] unfit =
+        [
+            .. status.Nodes.Where(node => HasDrives(node) && !IsFit(node))
+                .Select(node => $"{node.Name} is {(node.State == "active" ? "not responding" : node.State)}"),
+        ];
         if (unfit.Length > 0)
         {
             errors.WriteLine($"{Name}: {string.Join(", ", unfit)}. Nothing was restarted; bring all nodes online first.");

@@ -87,7 +87,7 @@ internal static class BackupCommand
 
             await BackupCheck.RunAsync(archive, run, progress, token);
             return $"run {run.Number} at {BackupTime.Format(run.Time)}: {progress.Describe()} are intact"
-                + (progress.FailureCount > 0 ? $"; {progress.FailureCount} versions CANNOT be restored" : "")
+                + (progress.FailureCount > 0 ? $"; {Counts.Of(progress.FailureCount, "version")} CANNOT be restored" : "")
                 + (progress.DamagedCopyCount > 0 ? $"; {progress.DamagedCopyCount} redundant copies need repair by the next run" : "");
         }));
         command.Add(number);
@@ -158,12 +158,12 @@ internal static class BackupCommand
         TextTable table = new("RESTORE POINT", "RUN STARTED", "STATE");
         foreach (RestorePoint point in points.TakeLast(ShownRuns))
         {
-            string state = point.FailureCount == 0 ? "complete" : $"{point.FailureCount} items NOT saved";
+            string state = point.FailureCount == 0 ? "complete" : $"{Counts.Of(point.FailureCount, "item")} NOT saved";
             table.Add(point.Name, BackupTime.Format(point.Time < point.Ended ? point.Time : point.Ended), state);
         }
 
         table.Write(Console.Out);
-        return $"a whole store with {points.Length} restore points from {points[0].Name} to {points[^1].Name}; "
+        return $"a whole store with {Counts.Of(points.Length, "restore point")} from {points[0].Name} to {points[^1].Name}; "
             + "restore it with 'cairn server --restore-from'";
     }
 

@@ -40,7 +40,9 @@ internal sealed class BackupLocation(string name)
             : Environment.GetEnvironmentVariable(KeyVariable);
         if (BackupKey.TryParse(text) is not { } key)
         {
-            return Refuse($"--key-file or {KeyVariable}: expected 32 bytes in base64; generate them with 'openssl rand -base64 32'");
+            string problem = text is null ? "the backup's key is missing" : "expected 32 bytes in base64";
+            return Refuse($"--key-file or {KeyVariable}: {problem}. An existing backup needs the key that it was written with. "
+                + "For a new one, generate a key with 'openssl rand -base64 32'.");
         }
 
         string place = parsed.GetRequiredValue(_place);

@@ -88,7 +88,8 @@ internal sealed class BackupRestoreCommand
 
         if (!BucketArchive.IsBucketName(source.Bucket) || !BucketArchive.IsBucketName(target.Bucket))
         {
-            return _location.Refuse("SOURCE and --to: expected BUCKET or BUCKET/FOLDER; use --endpoint to specify the store");
+            return _location.Refuse(
+                "SOURCE and --to: expected BUCKET or BUCKET/FOLDER, without s3://; use --endpoint to specify the store");
         }
 
         return await _location.UseAsync(parsed, backup => backup.ForEachAsync([source.Bucket], async (archive, progress) =>

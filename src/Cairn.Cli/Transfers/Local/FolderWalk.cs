@@ -19,7 +19,7 @@ internal sealed class FolderWalk(string root, bool isSorted, TransferOptions opt
 
     public IEnumerable<TreeEntry> List() => options.Files.Find(root, followsLink: true) is { IsFolder: true } folder
         ? List("", folder)
-        : throw new DirectoryNotFoundException($"{root} is not a folder");
+        : throw new DirectoryNotFoundException(Path.Exists(root) ? $"{root} is not a folder" : $"{root} does not exist");
 
     private IEnumerable<TreeEntry> List(string prefix, FileStatus folder)
     {

@@ -120,9 +120,9 @@ def check_kept(workspace: Workspace, source: str, url: str) -> None:
 
 
 def check_other_server(workspace: Workspace, source: str, url: str, user: str, password: str) -> None:
-    """MinIO and Garage know fewer algorithms."""
+    """MinIO and Garage know fewer algorithms. Only the ETags of unencrypted copies can stand in for the others."""
     workspace.environment |= {"TARGET_ACCESS_KEY_ID": user, "TARGET_SECRET_ACCESS_KEY": password}
-    workspace.cairn("cp", "-r", "s3://sums", f"{url}/far/", "--endpoint", source)
+    workspace.cairn("cp", "-r", "s3://sums", f"{url}/far/", "--drop", "encryption", "--endpoint", source)
     copies = read_checksums(connect(url, user, password), "far")
     assert "x-amz-checksum-sha256" in copies["small-SHA256"] and "x-amz-checksum-sha1" in copies["parts-SHA1-COMPOSITE"], copies
     output = workspace.cairn("cp", "-r", "s3://far", "back", "--endpoint", url, "--access-key", user, "--secret-key", password)

@@ -13,7 +13,7 @@ function describeMargin({ drives, nodes, zones }: LayoutSummary['reads']): strin
   const units = drives === 0 ? [] : [counted(drives, 'drive')];
   if (nodes > 0) units.push(counted(nodes, 'node'));
   if (zones > 0) units.push(counted(zones, 'zone'));
-  return units.join(', or ') + (drives === 0 ? ', but not of a disk' : '');
+  return units.join(', or ') + (drives === 0 ? ', but not of a shared disk' : '');
 }
 
 function describeZone(summary: LayoutSummary, name: string): string {

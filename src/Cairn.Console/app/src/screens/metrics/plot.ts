@@ -59,7 +59,7 @@ export function createPlot(box: HTMLElement, kind: ChartKind, events: PlotEvents
     {
       width: box.clientWidth,
       height: box.clientHeight,
-      padding: [8, 16, 0, 0],
+      padding: [8, 28, 0, 0],
       legend: { show: false },
       cursor: { y: false, drag: { setScale: false, dist: 6 }, sync: { key: 'metrics', filters: { pub: type => !/down|up/.test(type) } } },
       scales: { y: { range: (_, __, most) => [0, Math.max(kind.least, most ?? 0) * 1.08] } },

@@ -15,7 +15,7 @@ function describe(margin: Safety['reads'], safety: Safety, weakest: string): str
 /** How many drives, nodes and zones can fail before reads fail, and before writes fail. */
 export function Margins({ safety, sharesDisks }: { safety: Safety; sharesDisks: boolean }) {
   const [reads, reduced, writes] = [safety.reads, safety.reducedReads, safety.writes].map(margin =>
-    describe(margin, safety, sharesDisks ? 'a disk' : 'a drive'),
+    describe(margin, safety, sharesDisks ? 'a shared disk' : 'a drive'),
   );
   const voters = safety.spareVoters;
   return (

@@ -146,7 +146,7 @@ function Room() {
   return (
     <Panel
       title="Capacity"
-      note={capacity.data && `${bytesOf(capacity.data.used, capacity.data.usable)} used, ${percent(share)}`}>
+      note={capacity.data && `The disks are ${percent(share)} full`}>
       <Loaded query={capacity} rows={1} height={80}>
         {c => (
           <div className={css.room}>
