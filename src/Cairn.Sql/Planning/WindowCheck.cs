@@ -30,11 +30,6 @@ internal static class WindowCheck
                 "With its own ORDER BY, a ranking function needs a frame that starts before it ends. Swap the bounds.");
         }
 
-        if (windows.Exists(StartsBeyondRowNumbers))
-        {
-            throw TableException.NotSupported("The frame of a window starts too many rows ahead. Use a smaller distance.");
-        }
-
         JsonArray[] similar =
         [
             .. windows.Select(window => window["partitions"]!.AsArray())
@@ -71,8 +66,8 @@ internal static class WindowCheck
         window.Field("start").EndsWith("_ROWS", StringComparison.Ordinal)
         && LocateBound(window.Field("start"), window["start_expr"]).Earliest > MaxRowsAhead;
 
-    private static bool HasUncheckedDistance(JsonObject window) =>
-        IsUnchecked(window.Field("start"), window["start_expr"]) || IsUnchecked(window.Field("end"), window["end_expr"]);
+    private static bool HasUncheckedDistance(JsonObject window) => StartsBeyondRowNumbers(window)
+        || IsUnchecked(window.Field("start"), window["start_expr"]) || IsUnchecked(window.Field("end"), window["end_expr"]);
 
     /// <summary>DuckDB takes whatever bytes a NULL has for the distance, and does not check a number of rows for an overflow.</summary>
     private static bool IsUnchecked(string bound, JsonNode? distance) => distance is not null

@@ -27,11 +27,13 @@ internal static class WindowRepair
     private static ParsedSql CheckDistances(ParsedSql sql)
     {
         const long MaxRows = long.MaxValue / 2;
+        const int SafeDigits = 18;
         string refusal = SqlFailure.Raise(
             SqlCondition.NullValueNotAllowed, "The distance of a window frame is NULL. Use coalesce to give it a value.");
         return WrapDistances(sql, (unit, distance) => (unit, distance) switch
         {
-            (_, [{ IsNumber: true } or { IsString: true }] or [{ Text: "-" }, { IsNumber: true }]) => null,
+            (_, [{ IsString: true }] or [{ IsNumber: true, Text.Length: <= SafeDigits }]) => null,
+            (_, [{ Text: "-" }, { IsNumber: true, Text.Length: <= SafeDigits }]) => null,
             ("rows", _) => ("greatest(least(coalesce(CAST(", $" AS BIGINT), {refusal}), {MaxRows}), -{MaxRows})"),
 
             // DuckDB checks this parameter itself, and takes its type from the sort key.

@@ -86,11 +86,10 @@ public sealed class OptimizerTests(SqlTables tables) : IClassFixture<SqlTables>
     [Theory]
     [InlineData("9223372036854775806 FOLLOWING")]
     [InlineData("-9223372036854775806 PRECEDING")]
-    public async Task A_frame_whose_start_would_overflow_is_refused(string start)
+    public async Task A_frame_whose_start_would_overflow_is_empty(string start)
     {
         const string Sql = "SELECT count(k) OVER (ORDER BY k ROWS BETWEEN START AND UNBOUNDED FOLLOWING) FROM range(3) g(k)";
-        TableException failure = await Assert.ThrowsAsync<TableException>(() => tables.ReadAsync(Sql.Replace("START", start)));
-        Assert.Contains("smaller distance", failure.Message);
+        Assert.Equal("0 0 0", await tables.ReadAsync(Sql.Replace("START", start)));
         Assert.Equal("3 3 3", await tables.ReadAsync(Sql.Replace("START", $"{long.MaxValue} PRECEDING")));
     }
 
