@@ -134,6 +134,9 @@ public sealed class DriveBay : IDrive
     /// </summary>
     public bool IsClosed => _closed is { IsCompletedSuccessfully: true };
 
+    /// <summary>Whether the node has begun to close the drive.</summary>
+    public bool IsClosing => Volatile.Read(ref _isDisposed) != 0;
+
     /// <summary>
     /// True if the last attempt to open the drive found it locked. It is false while the first attempt is still
     /// running.

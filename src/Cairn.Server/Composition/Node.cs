@@ -51,17 +51,15 @@ internal sealed class Node : IAsyncDisposable
     private static readonly TimeSpan ResolvePause = TimeSpan.FromSeconds(1);
 
     private readonly ILogger _logger;
-    private readonly DriveLog _driveLog;
     private readonly StoreFormation _formation;
     private readonly ClientEndpoints _endpoints;
 
-    private Node(LocalDriveSet drives, StoreFormation formation, ClientEndpoints endpoints, DriveLog driveLog, ILogger logger)
+    private Node(LocalDriveSet drives, StoreFormation formation, ClientEndpoints endpoints, ILogger logger)
     {
         Drives = drives;
         _formation = formation;
         _endpoints = endpoints;
         _logger = logger;
-        _driveLog = driveLog;
     }
 
     public LocalDriveSet Drives { get; }
@@ -118,7 +116,6 @@ internal sealed class Node : IAsyncDisposable
         string[] paths = [.. model.Topology.AsGiven.Where(own.Endpoints.Contains).Select(model.GetDrivePath)];
         RememberedDriveFile known = new(model.StateDirectory ?? RememberedDriveFile.FolderAbove(paths));
         LocalDriveSet drives = await OwnDriveOpening.OpenAsync(paths, OptionsOf(model, environment, known, paths), logger, stop); // (2)
-        DriveLog driveLog = new(logger, drives.Bays);
         try
         {
             MasterKeyring masterKeys = new(environment);
@@ -126,7 +123,7 @@ internal sealed class Node : IAsyncDisposable
                 model, PartsOf(model, own, drives, environment, logs) with { MasterKeys = masterKeys }, stop);
             await OwnDriveOpening.RememberAsync(drives, known, logger); // (4)
             ObjectStore store = formation.Store;
-            driveLog.Follow(store);
+            new DriveLog(logger, drives.Bays).Follow(store);
             await formation.SetUpNewStoreAsync(isRestored: model.Backup.RestoreFrom is not null, stop);
             var recovery = await NodeRecovery.OpenAsync(model, root, formation, (own.Name, environment, masterKeys, audit), logger, stop);
             store.Events.Start(model.EventTargets, NotificationDocument.Find);
@@ -168,12 +165,11 @@ internal sealed class Node : IAsyncDisposable
             recovery.Start(parts);
             StartLifecycle(model, formation);
             await (tables?.StartAsync() ?? Task.CompletedTask); // (6)
-            return new(drives, formation, endpoints, driveLog, logger)
+            return new(drives, formation, endpoints, logger)
                 { Parts = parts, Telemetry = api.Telemetry, Tables = tables, OwnApi = ownApi, Startup = startup, Limits = limits };
         }
         catch
         {
-            driveLog.Unfollow();
             await drives.DisposeAsync();
             throw;
         }
@@ -210,8 +206,6 @@ internal sealed class Node : IAsyncDisposable
     /// <summary>Closes everything; what was acknowledged is durable in any case.</summary>
     public async ValueTask DisposeAsync()
     {
-        _driveLog.Unfollow();
-
         // These are disposed from the last to the first, and each of them even if an earlier one throws.
         using (Limits)
         await using (Drives)

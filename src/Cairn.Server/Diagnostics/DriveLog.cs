@@ -12,7 +12,6 @@ namespace Cairn.Server.Diagnostics;
 /// <summary>What the log says of drives: they come, go, run full, lag and are healed; each change once.</summary>
 internal sealed class DriveLog(ILogger logger, IReadOnlyList<DriveBay> bays)
 {
-    /// <summary>From now on; stopped by <see cref="Unfollow"/>.</summary>
     public void Follow(ObjectStore store)
     {
         store.Healing.Changed += status => Tell(status, store.Layout);
@@ -24,18 +23,14 @@ internal sealed class DriveLog(ILogger logger, IReadOnlyList<DriveBay> bays)
         }
     }
 
-    /// <summary>That the drives go now is no news.</summary>
-    public void Unfollow()
-    {
-        foreach (DriveBay bay in bays)
-        {
-            bay.Changed -= Tell;
-        }
-    }
-
     private void Tell(IDrive drive)
     {
         DriveBay bay = (DriveBay)drive;
+        if (bay.IsClosing)
+        {
+            return;
+        }
+
         if (bay.Problem is { } problem)
         {
             Log.DriveLeft(logger, bay.Name, bay.State, problem);
