@@ -26,6 +26,9 @@ public sealed class LocalDriveSet : IAsyncDisposable
     private readonly RocksDbEnvironment _environment;
     private readonly OsDriveOptions _options;
 
+    // An update that takes too long keeps its drive locked, which looks like the lock of another process.
+    private bool _hasLateUpdate;
+
     private LocalDriveSet(
         RocksDbEnvironment environment, OsDriveOptions options, DriveSetPlan plan, IReadOnlyList<DriveBay> bays)
     {
@@ -58,12 +61,14 @@ public sealed class LocalDriveSet : IAsyncDisposable
         {
             DriveIoException?[] failures = await Task.WhenAll(
                 paths.Select((path, i) => TryFormatAsync(path, i, plan, environment, options))); // (3)
+            bool isLate = false;
             for (int i = 0; i < paths.Count && !IsSettledLater(plan, options); i++)
             {
                 if (probes[i].Finding != DriveFinding.Unusable)
                 {
                     // A drive that hangs is updated at a later start.
-                    await UpdateAsync(paths[i], plan, i, environment, options).EndsWithinAsync(UpdateLimit, options.Time); // (4)
+                    Task update = UpdateAsync(paths[i], plan, i, environment, options); // (4)
+                    isLate |= !await update.EndsWithinAsync(UpdateLimit, options.Time);
                 }
             }
 
@@ -71,7 +76,7 @@ public sealed class LocalDriveSet : IAsyncDisposable
             bays = await Task.WhenAll(paths.Select((path, i) => OpenBayAsync(
                 new DrivePath(path, plan.Formats[i], probes, environment, options),
                 plan.Formats[i], failures[i], environment, options, () => bays))); // (5)
-            return new LocalDriveSet(environment, options, plan, bays);
+            return new LocalDriveSet(environment, options, plan, bays) { _hasLateUpdate = isLate };
         }
         catch
         {
@@ -100,7 +105,7 @@ public sealed class LocalDriveSet : IAsyncDisposable
     }
 
     /// <summary>Returns an error message if another process has locked all drives of this node, and otherwise null.</summary>
-    public string? FindOtherUser() => Bays.All(bay => bay.IsLockedByOther)
+    public string? FindOtherUser() => !_hasLateUpdate && Bays.All(bay => bay.IsLockedByOther)
         ? $"The drives of this node ({Bays[0].Name}{(Bays.Count > 1 ? " and others" : "")}) are in use by another process; "
             + "stop that process first, or use other drives."
         : null;

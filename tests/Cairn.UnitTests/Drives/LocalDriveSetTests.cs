@@ -8,6 +8,7 @@ using Cairn.Drives.Local;
 using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Drives.Registers;
+using Cairn.Primitives;
 using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Drives;
 using Xunit;
@@ -386,6 +387,20 @@ public sealed class LocalDriveSetTests
     }
 
     [Fact]
+    public async Task New_drive_whose_format_is_finished_slowly_is_not_reported_as_in_use()
+    {
+        using ScratchDrives scratch = new(1);
+        string pipe = Path.Combine(scratch.Paths[0], DriveLock.TokenName);
+        await using LocalDriveSet drives =
+            await LocalDriveSet.OpenAsync(scratch.Paths, scratch.Options with { Entropy = new SecondLockStall(pipe) });
+        (DriveState state, string? problem) = (drives.Bays[0].State, drives.FindOtherUser());
+        await using FileStream reader = new(pipe, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        File.Delete(pipe);
+        Assert.Equal((DriveState.Offline, null), (state, problem));
+        await StateAsync(drives.Bays[0], DriveState.Online);
+    }
+
+    [Fact]
     public async Task Drive_renamed_away_while_running_goes_offline_and_comes_back()
     {
         using ScratchDrives scratch = new(2);
@@ -692,6 +707,24 @@ public sealed class LocalDriveSetTests
         while (!condition())
         {
             await Task.Delay(5, limit.Token);
+        }
+    }
+
+    /// <summary>Each lock draws a token. This turns the file of the first token into a named pipe, which stalls the second lock.</summary>
+    private sealed class SecondLockStall(string tokenFile) : IEntropy
+    {
+        private bool _hasStalled;
+
+        public void Fill(Span<byte> destination)
+        {
+            Random.Shared.NextBytes(destination);
+            if (!_hasStalled && File.Exists(tokenFile))
+            {
+                _hasStalled = true;
+                File.Delete(tokenFile);
+                using Process creation = Process.Start("mkfifo", [tokenFile]);
+                creation.WaitForExit();
+            }
         }
     }
 }
