@@ -1,21 +1,20 @@
 #!/bin/bash
 # Writes an archive with the images that the tests under a kubelet need, because they can reach no registry.
-# Usage: kubelet-images.sh CAIRN-ARCHIVE OLDER-BUILD-FOLDER DOTNET-FOLDER OUTPUT
+# Usage: kubelet-images.sh CAIRN-ARCHIVE OLDER-BUILD-FOLDER OUTPUT
 #
 #   cairn:current   the image in the archive
-#   cairn:previous  the same image, with the older build and the runtime that it needs
+#   cairn:previous  the same image, with the older build, which has its own runtime
 #   pause:test      the process that holds the namespaces of a pod
 set -euo pipefail
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 umask 022
-mkdir -p "$work"/{image,pause/usr/bin,previous/{opt,usr/{bin,share/dotnet}}}
+mkdir -p "$work"/{image,pause/usr/bin,previous/{opt,usr/bin}}
 tar -C "$work/image" -xf "$1" blobs manifest.json
 cp -r "$2" "$work/previous/opt/cairn"
-cp -r "$3"/{host,shared} "$work/previous/usr/share/dotnet/"
 ln -s /opt/cairn/cairn "$work/previous/usr/bin/cairn"
 cp /usr/bin/sleep "$work/pause/usr/bin/"
-output=$(readlink -m "$4")
+output=$(readlink -m "$3")
 cd "$work/image"
 
 # Prints the manifest of an image with one more layer: derive FOLDER TAG CONFIGURATION

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Cairn.SystemTests.Clients;
 using Cairn.SystemTests.Harness;
 using Cairn.SystemTests.Releases;
@@ -36,31 +35,27 @@ internal static class ContainersPage
         done
         """);
 
-    /// <summary>Adds the previous release to an image, with the runtime that its build lacks.</summary>
+    /// <summary>Adds the previous release to an image. Its build has its own runtime.</summary>
     public static Task AddPreviousReleaseAsync(DockerEngine engine, string image)
     {
         string release = RepositoryFolder.FindRelease(RollingUpdateTests.Releases[^1].Commit);
         return engine.CallAsync(
             """
-            mkdir -p previous/{opt/dotnet,usr/bin}
+            mkdir -p previous/{opt,usr/bin}
             cp -rH "${3%/*}" previous/opt/cairn
-            find previous/opt/cairn/runtimes -mindepth 1 -maxdepth 1 ! -name linux ! -name "$5" -exec rm -r {} +
-            cp -r "$4"/../../../{host,shared} previous/opt/dotnet
             ln -s /opt/cairn/cairn previous/usr/bin/cairn
             chmod -R a+rX previous
             for engine in "${!DOCKER_HOST_@}"; do
               export DOCKER_HOST=${!engine}
               docker create --name previous "$1"
               tar -C previous -c opt usr | docker cp - previous:/
-              docker commit --change 'ENV DOTNET_ROOT=/opt/dotnet' previous "$2"
+              docker commit previous "$2"
               docker rm --volumes previous
             done
             rm -r previous
             """,
             image,
             PreviousImage,
-            release,
-            RuntimeEnvironment.GetRuntimeDirectory(),
-            RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? "linux-arm64" : "linux-x64");
+            release);
     }
 }

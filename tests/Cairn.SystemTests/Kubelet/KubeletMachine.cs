@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 using Cairn.SystemTests.Containers;
 using Cairn.SystemTests.Harness;
 using Cairn.SystemTests.Kubernetes;
@@ -37,8 +36,7 @@ internal sealed class KubeletMachine : IAsyncDisposable
         string images = scratch.Combine("images.tar");
         string previous =
             Path.GetDirectoryName(RepositoryFolder.FindRelease(RollingUpdateTests.Releases[^1].Commit))!;
-        string dotnet = Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../..");
-        await Script("kubelet-images.sh").CallAsync(archive, previous, dotnet, images);
+        await Script("kubelet-images.sh").CallAsync(archive, previous, images);
         Process script = Script("kubelet.sh").Start([images]);
         Task<string> errors = script.StandardError.ReadToEndAsync(CancellationToken.None);
         string? folder = await script.StandardOutput.ReadLineAsync(CancellationToken.None);
