@@ -31,14 +31,14 @@ public sealed class MasterKeyTests
         Assert.Equal(4, code);
         Assert.Contains("line 1 is malformed", status, StringComparison.Ordinal);
         await File.WriteAllTextAsync(file, "\uFEFF" + Other.Replace("\n", "\r\n", StringComparison.Ordinal) + made);
-        await WaitAsync(node, "new objects are encrypted with other");
+        await WaitAsync(node, "the default for encrypted objects is other");
         (code, status) = await AskAsync(node);
         Assert.Equal(0, code);
         Assert.DoesNotContain(secret, status + node.Log, StringComparison.Ordinal);
 
         Assert.Equal(0, await node.StopAsync());
         await node.StartAsync();
-        await WaitAsync(node, "new objects are encrypted with other", 2);
+        await WaitAsync(node, "the default for encrypted objects is other", 2);
         Assert.Equal(1, node.CountInLog("Created a master key"));
     }
 
@@ -64,7 +64,7 @@ public sealed class MasterKeyTests
         await WaitAsync(node, "is missing: objects that are encrypted with it cannot be read");
         Assert.Equal(4, (await AskAsync(node)).Code);
         await File.WriteAllTextAsync(file, Other);
-        await WaitAsync(node, "new objects are encrypted with other");
+        await WaitAsync(node, "the default for encrypted objects is other");
         await Assert.ThrowsAsync<AmazonS3Exception>(() => ReadAsync(client, "sealed"));
         await PutAsync(client, "new", ServerSideEncryptionMethod.AES256);
 
@@ -92,7 +92,7 @@ public sealed class MasterKeyTests
         string file = Path.Combine(node.HomeFolder, ".cairn-master-keys");
         string made = await File.ReadAllTextAsync(file);
         await File.WriteAllTextAsync(file, Other + made);
-        await WaitAsync(node, "new objects are encrypted with other");
+        await WaitAsync(node, "the default for encrypted objects is other");
         using AmazonS3Client client = S3Clients.Create(TestEndpoint.Of(node));
         await client.PutBucketAsync("bucket");
         ServerSideEncryptionByDefault named = new()

@@ -36,7 +36,7 @@ public sealed class VaultAgentTests : IDisposable
         Assert.False(File.Exists(file));
 
         Process agent = StartVault("agent", "-config=agent.hcl");
-        await Eventually.HoldsAsync(() => node.CountInLog("new objects are encrypted with first") > 0);
+        await Eventually.HoldsAsync(() => node.CountInLog("the default for encrypted objects is first") > 0);
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
         await PutAsync(s3, "first");
 
@@ -49,7 +49,7 @@ public sealed class VaultAgentTests : IDisposable
 
         await File.WriteAllTextAsync(_scratch.Combine("master-keys"), CreateKey("second") + first);
         (await RunAsync("vault kv put secret/cairn keys=@master-keys")).EnsureSuccess();
-        await Eventually.HoldsAsync(() => node.CountInLog("new objects are encrypted with second") > 0);
+        await Eventually.HoldsAsync(() => node.CountInLog("the default for encrypted objects is second") > 0);
         await PutAsync(s3, "second");
 
         vault.Kill();
