@@ -21,7 +21,7 @@ public sealed class MinioAdminTests
             ! "$0" admin config get a scanner
             exec 3< <(exec "$0" admin logs --json a 2>&1)
             follower=$!
-            grep -m 1 Kernels <&3
+            grep -m 1 self-test <&3
             kill "$follower" || true
             """,
             program);
