@@ -86,7 +86,7 @@ ensure_kubelet() {
 
 case ${1:-} in
   system)
-    ensure_packages curl haproxy kcat
+    ensure_packages curl haproxy kcat openssl
     ensure_environment postgres python=3.13 boto3=1.43.107 postgresql=16.14 psycopg=3.2.3
     ;;
   interop)

@@ -52,7 +52,7 @@ run_tests() {
     command=(eng/console.sh journeys "$PWD/$report")
   else
     command=("artifacts/bin/$project/release/$project" -noLogo -noColor -longRunning 120 "${@:5}")
-    command+=(-noAutoReporters -reporter journal -junit "$report")
+    command+=(-noAutoReporters -reporter journal -result-junit "$report")
   fi
 
   # These tests spend much of their time waiting for timers, drives and other processes.

@@ -13,6 +13,8 @@ namespace Cairn.Cluster.Transport;
 /// </remarks>
 public sealed class NodeLink : IAsyncDisposable
 {
+    private const string NotTried = "not connected yet";
+
     private readonly LaneKeeper[] _lanes;
     private readonly LaneKeeper[] _calls;
     private readonly LaneKeeper[] _bulk;
@@ -64,7 +66,10 @@ public sealed class NodeLink : IAsyncDisposable
     /// <summary>
     /// A sentence that tells the operator why the link is not connected, or null while it is connected.
     /// </summary>
-    public string? Problem { get; private set; } = "not connected yet";
+    public string? Problem { get; private set; } = NotTried;
+
+    /// <summary>Whether the first attempt to connect is still under way, so that nothing is known about the other node.</summary>
+    public bool IsStarting => Problem == NotTried;
 
     /// <summary>Whether the last attempt to connect reached a node whose release is too old.</summary>
     public bool IsPeerUnsupported { get; private set; }

@@ -319,6 +319,11 @@ internal sealed class RunningSite : IAsyncDisposable
         Roster roster = await Members.FindAsync(stopping);
         if (!roster.IsOut(Context.Id) && !roster.Known.Any(member => member.Addresses.Contains(seed)))
         {
+            if (Links.IsStarting([seed]))
+            {
+                return SiteWatch.IdlePause;
+            }
+
             await Links.GreetAsync(seed, stopping);
         }
 

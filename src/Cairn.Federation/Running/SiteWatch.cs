@@ -15,7 +15,7 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
     private static readonly TimeSpan PagePatience = TimeSpan.FromSeconds(10);
 
     /// <summary>How often an idle job checks for work. The check reads only memory.</summary>
-    private static readonly TimeSpan IdlePause = TimeSpan.FromMilliseconds(250);
+    public static readonly TimeSpan IdlePause = TimeSpan.FromMilliseconds(250);
 
     /// <summary>After a crash, the changes of at most this interval are merged again.</summary>
     private static readonly TimeSpan SavePause = TimeSpan.FromSeconds(1);
@@ -187,6 +187,11 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
                 SiteState.Failed => "unreachable",
                 _ => state.ToString().ToLowerInvariant(),
             });
+        }
+
+        if (running.Links.IsStarting(running.Members.AddressesOf(other)))
+        {
+            return IdlePause;
         }
 
         long asked = _site.Time.GetTimestamp();

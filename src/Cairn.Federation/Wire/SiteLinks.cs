@@ -21,6 +21,13 @@ internal sealed class SiteLinks(SiteContext site, Membership members, Traffic tr
 
     public bool IsConnected(SiteMember to) => members.AddressesOf(to).Any(address => LinkTo(address).IsConnected);
 
+    /// <summary>Whether it is too early to call a site or to report it as unreachable, because its links have only just started.</summary>
+    public bool IsStarting(IEnumerable<NodeAddress> addresses)
+    {
+        NodeLink[] links = [.. addresses.Select(LinkTo)];
+        return links.Any(link => link.IsStarting) && !links.Any(link => link.IsConnected);
+    }
+
     /// <summary>Returns the wire version that all nodes of a site support, or 0 if it is unknown.</summary>
     public byte GetVersion(SiteMember other)
     {

@@ -299,11 +299,11 @@ public sealed class StoreFormation : IAsyncDisposable
         await FreshDrives.EndRecoveryAsync(added, next);
         await Store.Layouts.TakeLayoutAsync(next, [.. arrived, .. added]);
 
-        // A new store records its features in the layout, which is of no interest to its operator.
-        bool isSetup = _formed.IsNewStore && next.Drives.SequenceEqual(Layout.Drives);
+        // Until an operator changes the layout, new epochs only record the features that the store uses.
+        bool isRoutine = !next.Progress.HasBegun && next.Drives.SequenceEqual(Layout.Drives);
         Layout = next;
         _own.Standing.Take(next);
-        Log.LayoutTaken(_logger, isSetup ? LogLevel.Debug : LogLevel.Information, next.Epoch, fresh.Length);
+        Log.LayoutTaken(_logger, isRoutine ? LogLevel.Debug : LogLevel.Information, next.Epoch, fresh.Length);
     }
 
     private static async Task<NodeDescription> DescribeAsync(StoreFormationParts parts, CancellationToken stop)

@@ -41,6 +41,11 @@ internal static class StartSummary
         WriteDrives(node, output);
         string? shared = SharedDevices.Describe([.. node.Drives.Bays.Where(bay => bay.Drive is not null).Select(bay => bay.Name)]);
         output.WriteLine($"  Erasure code  {Describe(node.Layout, shared)}");
+        if (model.Backup.Target is { } backup)
+        {
+            output.WriteLine($"  Backup        {backup.Location}");
+        }
+
         output.WriteLine($"  Memory        {node.Memory}");
         output.WriteLine($"  Access key    {root.Credential.User}");
         output.WriteLine(root.IsNew

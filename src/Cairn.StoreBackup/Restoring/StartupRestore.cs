@@ -117,8 +117,9 @@ public sealed class StartupRestore(RecoveryNode node, RestoreRequest request)
 
         if (saved.Point.FailureCount > 0 && !request.IsPartialAllowed)
         {
-            throw new BackupException($"The restore point {saved.Point.Name} lacks {saved.Point.FailureCount} items that could not be "
-                + "saved. Choose an earlier point with --restore-at, or pass '--restore-partial on' to restore everything else.");
+            throw new BackupException(
+                $"The restore point {saved.Point.Name} lacks items that could not be saved ({saved.Point.FailureCount} in all). "
+                + "Choose an earlier point with --restore-at, or pass '--restore-partial on' to restore everything else.");
         }
 
         request.InstallKeys(await saved.ReadManifestAsync(stop));
@@ -157,7 +158,8 @@ public sealed class StartupRestore(RecoveryNode node, RestoreRequest request)
     {
         if (progress.FailureCount > 0 && !request.IsPartialAllowed)
         {
-            throw new BackupException($"{progress.FailureCount} versions are damaged or missing in the backup; the log names them. "
+            throw new BackupException(
+                $"Versions are damaged or missing in the backup ({progress.FailureCount} in all); the log names them. "
                 + "Start again with an intact copy of the backup, or pass '--restore-partial on' to use the store without them.");
         }
     }

@@ -167,12 +167,12 @@ public sealed class BackupWorker(RecoveryNode node, BucketArchive archive, Backu
     {
         if (progress.FailureCount > 0)
         {
-            return $"{progress.FailureCount} items failed. The log of {node.Name} names each of them.";
+            return $"{progress.FailureCount} of the items failed. See the log of {node.Name} for details.";
         }
 
         return progress.DamagedCopyCount == 0
             ? null
-            : $"{progress.DamagedCopyCount} redundant copies are damaged. Nothing is lost, and the next run repairs them. "
+            : $"Redundant copies are damaged ({progress.DamagedCopyCount} in all). Nothing is lost, and the next run repairs them. "
                 + $"The log of {node.Name} names each of them.";
     }
 }

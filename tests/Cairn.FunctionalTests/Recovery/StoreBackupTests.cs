@@ -235,7 +235,7 @@ public sealed class StoreBackupTests : IAsyncLifetime
         DamageLargestFile($"{_root}/backup");
 
         BackupStatus status = await _old.RunScheduleAsync(_archive);
-        Assert.StartsWith("1 items failed", status.Verification!.Error, StringComparison.Ordinal);
+        Assert.StartsWith("1 of the items failed", status.Verification!.Error, StringComparison.Ordinal);
         Assert.Contains("is damaged", status.SampleRestore!.Error, StringComparison.Ordinal);
         Assert.Null(status.Pruning);
 

@@ -84,6 +84,20 @@ public sealed class StoredResultTests(SqlTables tables) : IClassFixture<SqlTable
         Assert.False((await QueryAsync(sharing with { GetCacheSecret = () => [2] }, whole)).IsCached);
     }
 
+    [Fact]
+    public async Task A_cached_result_is_not_served_to_another_dialect()
+    {
+        await using TableService node = new(Parts with { Time = new SlowQueries() });
+        QueryRequest native = new("select 1 / 2 as half", TableAccess.Full);
+        await node.Queries.QueryAsync(native, default);
+        Assert.True((await node.Queries.QueryAsync(native, default)).IsCached);
+
+        QueryRequest postgres = native with { Dialect = new() { IsPostgres = true, HasPostgresSemantics = true } };
+        QueryPage page = await node.Queries.QueryAsync(postgres, default);
+        Assert.False(page.IsCached);
+        Assert.DoesNotContain("0.5", Encoding.UTF8.GetString(Assert.Single(page.Rows).Span));
+    }
+
     /// <summary>Each request goes to a new node.</summary>
     private static async Task<QueryPage> QueryAsync(TableServiceParts parts, QueryRequest request)
     {

@@ -15,7 +15,7 @@ namespace Cairn.SystemTests.Clients;
 /// Not checked: the section "Install", which needs a package, indented examples, and output that a page does not show.
 /// </remarks>
 [Trait("suite", "system")]
-public sealed partial class FirstStepsTests : IDisposable
+public sealed partial class FirstStepsTests : IAsyncDisposable
 {
     private const int FirstPortOfPages = 9000;
     private const int TablesPortOfPages = 8081;
@@ -28,6 +28,7 @@ public sealed partial class FirstStepsTests : IDisposable
     private readonly ScratchFolder _home = new();
     private readonly int _port = FreePorts.Pick(TablesOffset + 3);
     private readonly ForeignProgram _shell;
+    private readonly List<Process> _stores = [];
     private MockKafka? _kafka;
 
     public FirstStepsTests() => _shell = new ForeignProgram("/bin/bash", _home.Location, new Dictionary<string, string>
@@ -44,24 +45,13 @@ public sealed partial class FirstStepsTests : IDisposable
     {
         PageStep[] steps = [.. PageStep.ReadAll($"docs/{page}.md").Where(step => step.Section != "Install")];
         Assert.Contains(steps, step => step.Output.Count > 0);
-        File.WriteAllText(_home.Combine(LogName), "");
+        await StartAsync($"exec {AddPorts(steps[0].Commands)}");
+        foreach (PageStep step in steps[1..])
+        {
+            await RunAsync(step);
+        }
 
-        using Process store = _shell.Start(["-c", $"exec {AddPorts(steps[0].Commands)} >>{LogName} 2>&1"]);
-        try
-        {
-            await Eventually.HoldsAsync(() => store.HasExited || IsReady());
-            Assert.False(store.HasExited, "The store has exited instead of becoming ready.");
-            foreach (PageStep step in steps[1..])
-            {
-                await RunAsync(step);
-            }
-        }
-        finally
-        {
-            store.Kill(entireProcessTree: true);
-            await store.WaitForExitAsync(CancellationToken.None);
-            TestContext.Current.TestOutputHelper?.WriteLine(ReadLog());
-        }
+        Assert.DoesNotContain("new drives: 0", ReadLog(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -73,35 +63,20 @@ public sealed partial class FirstStepsTests : IDisposable
     [Nodes(2)]
     public async Task The_page_on_two_sites_prints_what_it_shows()
     {
-        File.WriteAllText(_home.Combine(LogName), "");
-        List<Process> sites = [];
-        try
+        foreach (PageStep step in PageStep.ReadAll("docs/start/first-sites.md"))
         {
-            foreach (PageStep step in PageStep.ReadAll("docs/start/first-sites.md"))
+            if (step.Commands.Contains("cairn server", StringComparison.Ordinal))
             {
-                if (!step.Commands.Contains("cairn server", StringComparison.Ordinal))
-                {
-                    // The third terminal keeps the settings that it has read.
-                    await RunAsync(sites.Count == 0 ? step : step with { Commands = $". ./sites.env\n{step.Commands}" });
-                    continue;
-                }
-
-                sites.Add(_shell.Start(["-c", $"exec >>{LogName} 2>&1\n{LoopbackAddress().Replace(step.Commands, MoveAddress)}"]));
-                await Eventually.HoldsAsync(() => sites[^1].HasExited || ReadLog().Split("\nReady").Length > sites.Count);
-                Assert.False(sites[^1].HasExited, ReadLog());
+                await StartAsync(LoopbackAddress().Replace(step.Commands, MoveAddress));
+            }
+            else
+            {
+                // The third terminal keeps the settings that it has read.
+                await RunAsync(_stores.Count == 0 ? step : step with { Commands = $". ./sites.env\n{step.Commands}" });
             }
         }
-        finally
-        {
-            foreach (Process site in sites)
-            {
-                site.Kill(entireProcessTree: true);
-                await site.WaitForExitAsync(CancellationToken.None);
-                site.Dispose();
-            }
 
-            TestContext.Current.TestOutputHelper?.WriteLine(ReadLog());
-        }
+        Assert.DoesNotContain("not connected yet", ReadLog(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -123,10 +98,27 @@ public sealed partial class FirstStepsTests : IDisposable
         return The_commands_of_a_page_print_what_it_shows("tables/kafka");
     }
 
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
+        foreach (Process store in _stores)
+        {
+            store.Kill(entireProcessTree: true);
+            await store.WaitForExitAsync(CancellationToken.None);
+            store.Dispose();
+        }
+
+        TestContext.Current.TestOutputHelper?.WriteLine(ReadLog());
         _kafka?.Dispose();
         _home.Dispose();
+    }
+
+    /// <summary>Starts a store in a terminal of its own, and waits until it is ready.</summary>
+    private async Task StartAsync(string commands)
+    {
+        Process store = _shell.Start(["-c", $"exec >>{LogName} 2>&1\n{commands}"]);
+        _stores.Add(store);
+        await Eventually.HoldsAsync(() => store.HasExited || ReadLog().Split("\nReady").Length > _stores.Count);
+        Assert.False(store.HasExited, "The store has exited instead of becoming ready.");
     }
 
     private async Task RunAsync(PageStep step)
@@ -180,9 +172,7 @@ public sealed partial class FirstStepsTests : IDisposable
 
     private string Address(int offset) => $"127.0.0.1:{_port + offset}";
 
-    private bool IsReady() => ReadLog().Contains("\nReady", StringComparison.Ordinal);
-
-    private string ReadLog() => File.ReadAllText(_home.Combine(LogName));
+    private string ReadLog() => File.Exists(_home.Combine(LogName)) ? File.ReadAllText(_home.Combine(LogName)) : "";
 
     [GeneratedRegex(@"(?:127\.0\.0\.1|localhost):(\d+)")]
     private static partial Regex LoopbackAddress();

@@ -10,15 +10,18 @@ public sealed class StatusTextTests
     private static readonly DateTimeOffset Noon = new(2030, 1, 2, 12, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void Jobs_that_are_well_share_a_line_and_others_have_their_own()
+    public void Idle_jobs_are_counted_unless_they_have_something_to_report()
     {
         string text = Write(
             new JobReport { Name = "heal", Drive = "d1", State = "idle", Ended = Noon },
             new JobReport { Name = "heal", Drive = "d2", State = "idle" },
+            new JobReport { Name = "init", State = "idle", Error = "no such file", ErrorAt = Noon },
             new JobReport { Name = "heal", Drive = "d3", State = "running", Progress = 0.25, RemainingSeconds = 90 },
             new JobReport { Name = "settle", State = "failing", Error = "no room", ErrorAt = Noon, SetAsideRecords = ["b/k: strange"] });
         string[] lines = LinesOf(text);
-        Assert.Contains("node1 heal 2 drives idle - - 2030-01-02 12:00:00 -", lines);
+        Assert.Contains("Idle and without errors: 2 background jobs. Use --json to see all jobs.", lines);
+        Assert.DoesNotContain(lines, line => line.StartsWith("node1 heal d1", StringComparison.Ordinal));
+        Assert.Contains("node1 init - idle - - - 2030-01-02 12:00:00 no such file", lines);
         Assert.Contains("node1 heal d3 running 25 % 90 s - -", lines.Select(line => line.Replace("25%", "25 %", StringComparison.Ordinal)));
         Assert.Contains("node1 settle - failing - - - 2030-01-02 12:00:00 no room", lines);
         Assert.Contains("Skipped by a background job: b/k: strange", lines);

@@ -4,6 +4,7 @@ using Cairn.Backup.Format;
 using Cairn.Cli.Backup;
 using Cairn.Cli.Backup.Buckets;
 using Cairn.Cli.Commands.Admin;
+using Cairn.Cli.Output;
 using Cairn.Cli.Remote;
 using Cairn.Client.Admin;
 using Cairn.Client.Copying;
@@ -98,9 +99,10 @@ internal sealed class BackupRestoreCommand
             BucketRestore restore = new(archive, new RemoteBucket(client, admin, target.Bucket, progress.Tell), options, progress);
             await restore.RunAsync(run, cancellationToken);
             return $"{(options.IsApplied ? "restored" : "would restore")} {progress.Describe()} "
-                + $"as of {BackupTime.Format(options.Time ?? run.Time)} to {target}; {restore.EqualCount} keys already match"
+                + $"as of {BackupTime.Format(options.Time ?? run.Time)} to {target}; {Counts.Of(restore.EqualCount, "key")} already matched"
                 + (restore.ExtraCount == 0 ? ""
-                    : $"; {restore.ExtraCount} objects did not exist then and are {(options.MayRemove ? "removed" : "kept (no --remove)")}")
+                    : $"; {(options.MayRemove ? "removing" : "keeping")} {Counts.Of(restore.ExtraCount, "object")} that did not exist then"
+                        + (options.MayRemove ? "" : " (no --remove)"))
                 + (progress.FailureCount > 0 ? $"; {progress.FailureCount} FAILED" : "")
                 + (options.IsApplied ? "" : ". This was a dry run; add --apply to restore.");
         }));

@@ -43,5 +43,10 @@ export const useLayout = () =>
     enabled: useAllowed('admin:PoolInfo'),
   });
 
-/** The buckets that the caller may see. */
-export const useBuckets = () => useQuery({ queryKey: ['buckets'], queryFn: ({ signal }) => listBuckets(signal) });
+/** The buckets that the caller may see. An empty list is watched, because the first bucket often comes from another client. */
+export const useBuckets = () =>
+  useQuery({
+    queryKey: ['buckets'],
+    queryFn: ({ signal }) => listBuckets(signal),
+    refetchInterval: query => query.state.data?.length === 0 && Often,
+  });

@@ -81,8 +81,10 @@ function Tasks({ tasks }: { tasks: BackupTask[] }) {
   );
 }
 
-const amount = ({ name, versionCount, sizeBytes }: BackupTask) =>
-  name === 'pruning' ? `${bytes(sizeBytes)} rewritten` : `${counted(versionCount, 'version')}, ${bytes(sizeBytes)}`;
+function amount({ name, versionCount, sizeBytes }: BackupTask): string {
+  if (name === 'pruning') return `${bytes(sizeBytes)} rewritten`;
+  return `${counted(versionCount, 'version')} ${name === 'run' ? 'added' : 'checked'}, ${bytes(sizeBytes)}`;
+}
 
 function Result({ task }: { task: BackupTask | undefined }) {
   if (task === undefined) return <StateWord state="off">no result yet</StateWord>;
