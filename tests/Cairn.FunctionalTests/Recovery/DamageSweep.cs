@@ -225,7 +225,7 @@ internal sealed partial class DamageSweep(SmallStore store, BucketArchive archiv
             if (lostCount > 0)
             {
                 BackupException refusal = await Assert.ThrowsAsync<BackupException>(() => fresh.RestoreAsync(archive));
-                Assert.StartsWith($"{lostCount} versions are damaged", refusal.Message, StringComparison.Ordinal);
+                Assert.Contains($"damaged or missing in the backup ({lostCount} in all)", refusal.Message, StringComparison.Ordinal);
             }
 
             await fresh.RestoreAsync(archive, isPartial: lostCount > 0);

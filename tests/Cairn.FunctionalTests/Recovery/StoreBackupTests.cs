@@ -239,7 +239,7 @@ public sealed class StoreBackupTests : IAsyncLifetime
         Assert.Contains("is damaged", status.SampleRestore!.Error, StringComparison.Ordinal);
         Assert.Null(status.Pruning);
 
-        await RefusesAsync("1 versions are damaged", _new.RestoreAsync(_archive));
+        await RefusesAsync("damaged or missing in the backup (1 in all)", _new.RestoreAsync(_archive));
         Assert.False(await _new.Client.HasBucketSettingAsync("abc", "encryption", Token));
         await _new.RestoreAsync(_archive, isPartial: true);
         Assert.Equal(intact, await _new.DescribeAsync());
@@ -251,7 +251,7 @@ public sealed class StoreBackupTests : IAsyncLifetime
         List<string> intact = await _old.DescribeAsync();
         (await _old.Parts.Store.PutAsync(new() { Bucket = "abc", Key = "wrong" }, new WrongBody(), Token)).Demand();
         await _old.BackUpAsync(_archive);
-        await RefusesAsync("1 versions are damaged", _new.RestoreAsync(_archive));
+        await RefusesAsync("damaged or missing in the backup (1 in all)", _new.RestoreAsync(_archive));
         await _new.RestoreAsync(_archive, isPartial: true);
         Assert.Equal(intact, await _new.DescribeAsync());
     }
@@ -262,7 +262,7 @@ public sealed class StoreBackupTests : IAsyncLifetime
         await _old.PutAsync("abc", "large", LargeBytes);
         DamageLargestFile($"{_old.Folder}/drive/shards");
         Assert.Equal(1, (await _old.BackUpAsync(_archive)).FailureCount);
-        await RefusesAsync("lacks 1 items", _new.RestoreAsync(_archive));
+        await RefusesAsync("could not be saved (1 in all)", _new.RestoreAsync(_archive));
     }
 
     [Fact]
@@ -346,7 +346,7 @@ public sealed class StoreBackupTests : IAsyncLifetime
         List<string> report = [];
         await BackupCheck.RunAsync(_archive, saved.Run, new(report.Add), Token);
         Assert.EndsWith("all of its objects cannot be restored without it.", Assert.Single(report), StringComparison.Ordinal);
-        await RefusesAsync("2 versions are damaged", _new.RestoreAsync(_archive));
+        await RefusesAsync("damaged or missing in the backup (2 in all)", _new.RestoreAsync(_archive));
         await _new.RestoreAsync(_archive, isPartial: true);
         Assert.Empty(await _new.DescribeAsync());
         using AdminClient admin = new(_new.Options);
