@@ -33,4 +33,8 @@ public sealed class FixedSeedTests
     /// <summary>A filter excludes the loser of a conflict, its site loses the data, and the other site deletes the winner.</summary>
     [Fact]
     public Task A_lost_loser_of_a_conflict_does_not_hold_up_the_delete_of_the_winner() => new FeatureSweep().RunAsync([18000248]);
+
+    /// <summary>A migration repairs a lost version, and imports again what replication has sent and lifecycle has removed.</summary>
+    [Fact]
+    public Task A_repeated_migration_meets_replication() => new FeatureSweep().RunAsync([8934430, 8934437]);
 }

@@ -17,6 +17,10 @@ internal sealed class Difference(BucketView before, BucketView after)
     public SeenVersion[] Amended { get; } =
         Array.FindAll(after.Versions, version => before.Find(version) is { } old && old with { IsLost = version.IsLost } != version);
 
+    /// <summary>The versions that were lost, and whose content has been stored again.</summary>
+    public IEnumerable<SeenVersion> Repaired =>
+        after.Versions.Where(version => !version.IsLost && before.Find(version) is { IsLost: true });
+
     public string[] Keys => [.. Added.Concat(Removed).Concat(Amended).Select(version => version.Key).Distinct()];
 
     public void Check(string store, Permit permit)

@@ -70,7 +70,7 @@ internal sealed class Outbox
             return;
         }
 
-        _changed.UnionWith(difference.Keys);
+        _changed.UnionWith([.. difference.Keys, .. difference.Repaired.Select(repaired => repaired.Key)]);
         if (origin == ChangeOrigin.Replication)
         {
             return;
@@ -152,10 +152,11 @@ internal sealed class Outbox
     public void CheckDelivery(BucketView source, Difference target, Outbox reverse, ICollection<string> named)
     {
         Array.ForEach(target.Added, added => _sent[added.Listed] = Arn);
+        SeenVersion[] unsent = Array.FindAll(source.Versions, own => !_delivered.Contains((Arn, own.Listed)));
         foreach (SeenVersion added in target.Added)
         {
             // Equal versions cannot be told apart at the target, so they count only if all of them have arrived.
-            SeenVersion[] equal = [.. source[added.Key].Where(added.IsCopyOf)];
+            SeenVersion[] equal = Array.FindAll(unsent, own => own.Key == added.Key && added.IsCopyOf(own));
             _delivered.UnionWith(equal.Where(own => target.Added.Count(copy => copy.IsCopyOf(own)) >= equal.Length)
                 .Select(own => (Arn, own.Listed)));
         }
