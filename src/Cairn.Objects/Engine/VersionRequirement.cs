@@ -122,7 +122,9 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
         while (true)
         {
             IReadOnlyList<NodeStanding> standings = await Register.AskAsync(cancellationToken);
-            string? late = NodesOf(layout).FirstOrDefault(
+
+            // A drained node is no longer in the layout, but it serves requests for as long as it runs.
+            string? late = NodesOf(layout).Union(standings.Select(standing => standing.Node)).FirstOrDefault(
                 node => !standings.Any(standing => standing.Node == node && standing.Epoch >= layout.Epoch));
             if (late is null)
             {

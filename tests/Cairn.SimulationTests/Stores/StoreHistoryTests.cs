@@ -36,6 +36,11 @@ public sealed class StoreHistoryTests
     public void Store_whose_layout_changes_is_linearizable_and_durable_under_faults() =>
         Sweep.Pass(ElasticSeeds, seed => StoreRun.Run(new World(seed), StoreMutation.None, isElastic: true));
 
+    // In this history, a node outside the layout serves writes just after the store's first follower has registered.
+    [Fact]
+    public void A_drained_node_notes_changes_for_the_first_follower() =>
+        StoreRun.Run(new World(8934344), StoreMutation.None, isElastic: true);
+
     [Theory]
     [InlineData("ack-early", Findings.LostWrite)]
     [InlineData("drop-old", Findings.LostWrite)]

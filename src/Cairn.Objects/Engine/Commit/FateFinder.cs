@@ -35,7 +35,9 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
             return ProposalFate.Dead;
         }
 
-        return await SearchAsync(attempt, cancellationToken);
+        // The last refusals may arrive during the search.
+        ProposalFate fate = await SearchAsync(attempt, cancellationToken);
+        return fate == ProposalFate.Unknown && attempt.IsWithoutTrace ? ProposalFate.Dead : fate;
     }
 
     private async ValueTask<ProposalFate> SearchAsync(AcceptRound attempt, CancellationToken cancellationToken)

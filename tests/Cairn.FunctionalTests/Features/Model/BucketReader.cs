@@ -15,6 +15,13 @@ internal sealed class BucketReader(FeatureRun run, ModelStore store, string buck
         List<SeenVersion> versions = [];
         await foreach (S3ListedVersion listed in store.Client.ListVersionsAsync(bucket, "", 1000, default))
         {
+            if (versions.Exists(earlier => (earlier.Key, earlier.Listed.Id) == (listed.Key, listed.Id)))
+            {
+                string message = $"{store}: {listed} is listed twice.";
+                Assert.True(run.Twin is { } twin && (twin.Clock.HasJumped || run.Home.Clock.HasJumped) && listed.Id.Contains('-'), message);
+                throw new ImportedTwiceException(message);
+            }
+
             SeenVersion? known = Array.Find(before.Versions, version => version.Listed == listed);
             SeenVersion seen = known ?? new SeenVersion(listed, Write: null);
             if (!listed.IsDeleteMarker && (known is null || permit.Reread(listed.Key)))

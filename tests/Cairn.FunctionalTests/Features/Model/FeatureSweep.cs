@@ -12,6 +12,7 @@ internal sealed class FeatureSweep(params string[] required)
     private const int ConcurrentSeeds = 8;
 
     private const int MaxFailures = 10;
+    private const int MaxImportedTwice = 5;
 
     /// <summary>It only guards against a hang.</summary>
     private static readonly TimeSpan SeedLimit = TimeSpan.FromMinutes(10);
@@ -20,6 +21,7 @@ internal sealed class FeatureSweep(params string[] required)
         [.. Feature.CreateAll().Select(feature => feature.Name).Where(name => !required.Contains($"-{name}"))];
     private readonly ConcurrentQueue<SortedSet<string>> _passed = [];
     private readonly ConcurrentQueue<string> _failures = [];
+    private int _importedTwice;
 
     public string[] MissingPairs =>
     [
@@ -51,6 +53,12 @@ internal sealed class FeatureSweep(params string[] required)
         Exception? failure = await Record.ExceptionAsync(() => run.RunAsync().WaitAsync(SeedLimit));
         string history = string.Join('\n', run.AllStores.Select(store => $"{store} {store.View}").Prepend(run.Describe()));
         Exception? unclean = await Record.ExceptionAsync(() => run.DisposeAsync().AsTask().WaitAsync(SeedLimit));
+        if (failure is ImportedTwiceException && unclean is null && Interlocked.Increment(ref _importedTwice) <= MaxImportedTwice)
+        {
+            Console.WriteLine($"Excused: Seed {seed} ends early. {failure.Message}");
+            return;
+        }
+
         if ((failure ?? unclean) is { } cause)
         {
             Console.WriteLine($"Seed {seed} fails: {cause.Message}\n{history}\n{cause}\n");

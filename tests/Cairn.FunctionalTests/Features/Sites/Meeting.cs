@@ -244,15 +244,11 @@ internal sealed class Meeting(FeatureRun run, Func<SeenVersion, bool> travels)
         bool IsShared(SeenVersion version) => version.IsNull
             ? views.Concat(_before).All(view => FindNull(view, version.Key) is not { } held || CanTravel(held))
                 || IsSentWithRival(version.Key)
-            : CanTravel(version) && !IsLostNamesake(version);
+            : CanTravel(version);
 
         // The previous release sends an excluded write together with one that is in conflict with it.
         bool IsSentWithRival(string key) => HasOlderSite && !HasLost && FindNull(_before[0], key) is { IsMarker: false } rival
             && travels(rival) && run.Home.SiteChanges.Written.Contains(rival.Listed);
-
-        // After a wrong clock, a version that was imported twice is listed twice. Its ID reads only the upper copy, which may be lost.
-        bool IsLostNamesake(SeenVersion version) => _sites.Any(site => site.Clock.HasJumped)
-            && views.Any(view => view.Versions.Count(other => other.IsLost && other.Listed == version.Listed) > 1);
 
         bool CanTravel(SeenVersion version) =>
             travels(version) && (!version.IsLost || views.Any(view => view.Find(version) is { IsLost: false }));

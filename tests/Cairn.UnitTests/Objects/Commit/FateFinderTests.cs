@@ -74,6 +74,34 @@ public sealed class FateFinderTests
         Assert.Equal((ObjectError.None, "two"), (written.Error, await store.ReadTextAsync(key)));
     });
 
+    // The drives have forgotten a later removal, so their state proves nothing. The last refusal arrives during the search.
+    [Fact]
+    public void A_write_that_the_last_drive_refuses_late_begins_again() => QuorumFixture.Run(4, async store =>
+    {
+        RegisterKey key = QuorumFixture.Key("a");
+        FaultyDrive[] way = [.. store.Drives.Select(drive => new FaultyDrive(drive.Inner))];
+        await using StoreEngine far = store.Compose(store.Engine.Layout, way);
+        int decisions = 0;
+        var written = await far.Quorum.MutateAsync(
+            key,
+            VersionId.Null,
+            async (_, _) =>
+            {
+                if (++decisions == 1)
+                {
+                    await store.DelayAsync(TimeSpan.FromMilliseconds(10));
+                    await ReplaceAndRemoveAsync(store.Quorum, QuorumFixture.Key("other"));
+                    await store.SettleAsync();
+                    await PromiseAsync(store.DrivesOf(key), key, store.Engine.Clock.Next());
+                    Array.ForEach(way, drive => drive.Travel = () => store.DelayAsync(TimeSpan.FromSeconds(drive == way[0] ? 1.5 : 1)));
+                }
+
+                return MutationDecision.Accept(new RegisterDraft { Slot = VersionId.Null, Body = PlainRecords.Encode("value") });
+            },
+            default);
+        Assert.Equal((ObjectError.None, 2, "value"), (written.Error, decisions, await store.ReadTextAsync(key)));
+    });
+
     // Regression (cluster seed 707526): on two of four drives somebody had begun to accept the value again. It was known to
     // be chosen, from before, and taken for chosen under the new ballot, so that the delete, on the other two, was given up
     // for dead. The next one who asked found it and made it certain, and the client was told that there had been nothing.
