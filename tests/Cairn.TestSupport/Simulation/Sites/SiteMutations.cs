@@ -92,7 +92,9 @@ internal static class SiteMutations
             foreach (Document document in (await store.Documents.ListAsync("sites/streams/", "", 100, default)).Demand().Documents)
             {
                 StreamCheckpoint place = JsonSerializer.Deserialize(document.Content.Span, SiteJson.Default.StreamCheckpoint)!;
-                StreamCheckpoint ahead = place with { Position = place.Position + 1 };
+
+                // With the fingerprint of the former segment, the other site would notice the fault and cause a resync.
+                StreamCheckpoint ahead = place with { Position = place.Position + 1, Fingerprint = null };
                 if (!written.Contains(place) && written.Add(ahead))
                 {
                     await store.Documents.ReplaceAsync(
