@@ -26,7 +26,9 @@ internal sealed class MultipartFeature : Feature
     public override async Task<bool> StepAsync()
     {
         ModelStore store = Run.PickStore();
-        if (Run.Chance(30) && Array.FindAll(store.View.Versions, version => !version.IsMarker && version.CanBeCopied) is [_, ..] readable)
+        SeenVersion[] readable =
+            Array.FindAll(store.View.Versions, version => !version.IsMarker && version.CanBeCopied && store.CanCopy(version));
+        if (Run.Chance(30) && readable.Length > 0)
         {
             await CopyAsync(store, Run.Pick(readable));
             return true;

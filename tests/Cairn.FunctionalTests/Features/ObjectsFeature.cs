@@ -46,6 +46,11 @@ internal sealed class ObjectsFeature : Feature
 
     private async Task<bool> CopyAsync(ModelStore store, SeenVersion source)
     {
+        if (!store.CanCopy(source))
+        {
+            return false;
+        }
+
         string key = Run.Pick(Array.FindAll(FeatureRun.Keys, other => other != source.Key));
         await QuotasFeature.LiftAsync(Run, store);
         await ClientWrite.AwaitNewSecondAsync(store, key, source.Write);

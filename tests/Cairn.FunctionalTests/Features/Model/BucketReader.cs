@@ -15,10 +15,10 @@ internal sealed class BucketReader(FeatureRun run, ModelStore store, string buck
         List<SeenVersion> versions = [];
         await foreach (S3ListedVersion listed in store.Client.ListVersionsAsync(bucket, "", 1000, default))
         {
-            if (versions.Exists(earlier => (earlier.Key, earlier.Listed.Id) == (listed.Key, listed.Id)))
+            if (versions.Find(earlier => (earlier.Key, earlier.Listed.Id) == (listed.Key, listed.Id)) is { } upper)
             {
                 string message = $"{store}: {listed} is listed twice.";
-                Assert.True(run.Twin is { } twin && (twin.Clock.HasJumped || run.Home.Clock.HasJumped) && listed.Id.Contains('-'), message);
+                Assert.True(run.Twin is { } twin && (twin.Clock.HasJumped || run.Home.Clock.HasJumped) && upper.HasForeignId, message);
                 throw new ImportedTwiceException(message);
             }
 

@@ -118,6 +118,9 @@ internal sealed class ModelStore : IAsyncDisposable
         Client = new S3Client(owner);
     }
 
+    /// <summary>Release 0.4.0 cannot copy a migrated version whose ETag is not its MD5, as that of an encrypted one is not.</summary>
+    public bool CanCopy(SeenVersion version) => Kind != StoreKind.Released || !version.HasForeignId || version.Encryption.Length == 0;
+
     /// <summary>Reads the bucket, and fails if anything has changed that the permit does not cover.</summary>
     public async Task<Difference> ExpectAsync(Permit permit)
     {

@@ -15,6 +15,9 @@ internal sealed record SeenVersion(S3ListedVersion Listed, int? Write)
 
     public bool IsNull => Listed.Id == "null";
 
+    /// <summary>Whether a migration has given it its ID.</summary>
+    public bool HasForeignId => Listed.Id.Contains('-');
+
     public string Tags { get; init; } = "";
 
     /// <summary>AES256, aws:kms, SSE-C, or empty.</summary>
