@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The record of what has passed, for test.sh, eng/record.sh and the checks that it reports.
 #
-# Each state of the sources, without the pages and the test projects, has a folder. Each part has a journal in it, whose name includes
+# Each state of the sources, without the pages and the tests, has a folder. Each part has a journal in it, whose name includes
 # a hash of the pages and tests that can affect the part and, for the suite sim, the seed. A line of a journal has an outcome, a class,
 # its number of tests and its seconds. tests/Cairn.TestRunner/ClassJournal.cs adds a line when a class ends. The outcome is passed,
 # failed, skipped, or unsupported if the class skipped tests that this machine cannot run even as root. A last line,
@@ -16,15 +16,18 @@ list_files() { git ls-files -z --cached --others --exclude-standard -- "$@" 2>/d
 # Prints a hash of the files that the input names. An uncommitted change alters it, and committing that change does not.
 hash_files() { LC_ALL=C sort -zu | { xargs -0 -r sha1sum 2>/dev/null || true; } | sha1sum | cut -c1-12; }
 
-# Prints a hash of everything but the pages: hash_sources [EXCLUDING-PATHSPEC]
+# Prints a hash of everything but the pages: hash_sources [EXCLUDING-PATHSPEC...]
 hash_sources() (
   set -o pipefail
   list_files . "${page_paths[@]/glob/glob,exclude}" "$@" | hash_files
 )
 
+# No suite runs these files, and only unit tests read them.
+check_paths=(eng/{bare-machine,mutations,record}.sh tests/mutations.txt)
+
 # Without Git, no two runs can be known to have the same sources.
 sources=$(hash_sources) || sources=unknown-$$-$RANDOM
-shared_sources=$(hash_sources ':(glob,exclude)tests/*Tests/**') || shared_sources=$sources
+shared_sources=$(hash_sources ':(glob,exclude)tests/*Tests/**' "${check_paths[@]/#/:!}") || shared_sources=$sources
 journals=artifacts/test-journals/$shared_sources
 
 # The same sources get the same seeds, so that repeating a run cannot make a failure disappear.
@@ -42,19 +45,19 @@ is_untouched_since() { [ -z "$(find artifacts/bin/*/release "${@:2}" -maxdepth 1
 # Succeeds if a build has the present sources: is_current BUILD [FOLDER]
 is_current() { grep -qsxF "$sources" "artifacts/$1.stamp" && is_untouched_since "artifacts/$1.stamp" "${@:2}"; }
 
-# Prints the files of the test projects that can affect a part, each followed by a NUL: list_tests_of PART
+# Prints the files of the tests that can affect a part, each followed by a NUL: list_tests_of PART
 list_tests_of() {
-  local project linked
+  local project linked checks=()
   project=$(list_parts | awk -v part="$1" '$1 == part { print $2 }')
   case $project in
     # Unit tests check all sources, and the scripts in eng run unit tests.
-    Cairn.UnitTests | '') project='*Tests' ;;
+    Cairn.UnitTests | '') project='*Tests' checks=("${check_paths[@]}") ;;
     memory-drives) project=Cairn.FunctionalTests ;;
     # The console's journeys use the JavaScript clients.
     console) project=Cairn.SystemTests ;;
   esac
   mapfile -t linked < <(sed -n 's|.*Include="[.][.]/\([^/]*Tests/[^"]*\)".*|tests/\1|p' tests/*/*.csproj 2>/dev/null)
-  list_files ":(glob)tests/$project/**" "${linked[@]}"
+  list_files ":(glob)tests/$project/**" "${linked[@]}" "${checks[@]}"
 }
 
 journal_of() {
