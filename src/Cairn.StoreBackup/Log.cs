@@ -16,7 +16,7 @@ internal static partial class Log
     [LoggerMessage(8504, LogLevel.Information, "The restore is waiting for {Reason}")]
     public static partial void RestoreWaits(ILogger logger, string reason);
 
-    [LoggerMessage(8505, LogLevel.Information, "Restoring the store to {Point} (versions: {Versions}, MiB: {Mebibytes})")]
+    [LoggerMessage(8505, LogLevel.Information, "Restoring the store to {Point} (versions so far: {Versions}, MiB: {Mebibytes})")]
     public static partial void Restoring(ILogger logger, string point, long versions, long mebibytes);
 
     [LoggerMessage(8506, LogLevel.Information, "This store has been restored to {Point}; --restore-from is no longer needed")]

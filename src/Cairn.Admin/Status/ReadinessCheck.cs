@@ -112,7 +112,7 @@ public sealed class ReadinessCheck(ObjectStore store, ClusterSources cluster, Se
             yield return new ReadinessReason(
                 "drives",
                 false,
-                $"Drives not responding: {quorum.AbsentDrives} of {quorum.Drives}. \"cairn admin status\" lists them.");
+                $"Drives not responding: {quorum.AbsentDrives} of {quorum.Drives}. \"cairn admin verdict\" names them, with the remedy.");
         }
     }
 

@@ -158,10 +158,17 @@ internal sealed class SqlCommand
             Region = parsed.GetRequiredValue(_region),
             AcceptsAnyCertificate = parsed.GetValue(_insecure),
         };
-        using TablesClient client = new(string.IsNullOrWhiteSpace(key) ? AddCredentials(options) : options, key);
+        bool hasKey = !string.IsNullOrWhiteSpace(key);
+        options = hasKey ? options : AddCredentials(options);
+        using TablesClient client = new(options, key);
         try
         {
             return await run(client);
+        }
+        catch (TablesException refusal) when (refusal.NeedsKey && !hasKey && options.AccessKey.Length == 0)
+        {
+            await Console.Error.WriteLineAsync($"cairn sql: {CredentialReader.DescribeMissing(endpoint, KeyVariable)}");
+            return ExitCodes.Failure;
         }
         catch (TablesException refusal)
         {

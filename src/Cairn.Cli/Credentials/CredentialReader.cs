@@ -21,6 +21,13 @@ internal sealed class CredentialReader(Func<string, string?> environment)
     private static readonly string[] PasswordNames =
         [RootPassword, "MINIO_ROOT_PASSWORD", "MINIO_SECRET_KEY", "RUSTFS_ROOT_PASSWORD", "RUSTFS_SECRET_KEY"];
 
+    /// <summary>Returns the problem and its remedy for a command that has found no credentials.</summary>
+    /// <param name="endpoint">The server.</param>
+    /// <param name="alternative">What else the command accepts, to follow the word "or".</param>
+    public static string DescribeMissing(Uri endpoint, string alternative) =>
+        $"found no credentials for {endpoint}; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or {alternative}. "
+        + "For a node that is running on this machine, you can also name its credentials file in CAIRN_CREDENTIALS_FILE";
+
     /// <summary>Adds the credentials of a command that reads no AWS profiles.</summary>
     /// <param name="options">The server, with the keys from the flags or with empty keys.</param>
     /// <param name="allowsLocal">Whether the credentials of a local node may stand in for missing ones.</param>

@@ -83,8 +83,8 @@ internal static class VerdictText
         output.WriteLine($"Writes {Describe(safety.Writes, safety, weakest)}.");
         if (safety.SpareVoters is { } voters && voters < safety.Reads?.Nodes)
         {
-            output.WriteLine(
-                $"Starting a node needs a majority of the voters, which survives the loss of {Counts.Of(voters, "node")}.");
+            string failure = voters == 0 ? "one more node fails" : $"{voters + 1} more nodes fail";
+            output.WriteLine($"If {failure}, no other node can start, because a start needs a majority of the voters.");
         }
 
         foreach (ZoneReport zone in safety.ByZone ?? [])

@@ -10,8 +10,7 @@ internal static class DriveVerdict
     {
         if (found is null)
         {
-            return "it is empty, so it is not the drive that was here; mount or put back the original drive, "
-                + "or see 'cairn admin verdict' for how to replace it";
+            return "it is empty, so it is not the drive that was here; mount or put back the original drive";
         }
 
         if (found.Deployment != expected.Deployment)

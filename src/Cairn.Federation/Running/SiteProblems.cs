@@ -49,7 +49,7 @@ internal sealed class SiteProblems(RunningSite running)
     public IEnumerable<string> ListNotes(MemberStatus[] others) =>
     [
         .. _site.Options.LocalBuckets.Select(bucket =>
-            $"SQL tables, which are stored in the bucket {bucket}, have no copy at another site."),
+            $"If you use SQL tables, back them up: sites do not replicate their bucket, {bucket}."),
         .. others.Where(other => running.IsExcused(other.Member))
             .Select(other => $"Site {other.Member.Name} is excused: lifecycle does not wait for it until this site has caught up with it."),
         .. others.Where(other => IsOlder(other.Member) && !running.IsExcused(other.Member)).Select(other =>

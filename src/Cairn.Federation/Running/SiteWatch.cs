@@ -171,7 +171,22 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
         _jobs.Add(running.Work.RunJobAsync(
             $"{kind}:{first.Name}",
             activity,
-            async stopping => running.Members.Last.Find(first.Id) is { } other ? await step(other, stopping) : IdlePause,
+            async stopping =>
+            {
+                if (running.Members.Last.Find(first.Id) is not { } other)
+                {
+                    return IdlePause;
+                }
+
+                TimeSpan pause = await step(other, stopping);
+                if (!running.Links.IsConnected(other))
+                {
+                    // Without a connection, the step did nothing, so the log must not announce a recovery.
+                    running.Work.Forget(activity);
+                }
+
+                return pause;
+            },
             _ended.Token));
 
     private bool IsDue(SiteMember other) => _site.IsWorker && running.Links.IsConnected(other);

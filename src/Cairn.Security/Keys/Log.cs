@@ -34,7 +34,7 @@ internal static partial class Log
         5005,
         LogLevel.Error,
         "The master key {Name} ({Fingerprint}) is missing: objects that are encrypted with it cannot be read. Restore the key to "
-            + "{Source}")]
+            + "{Source}, or start the node with the master keys that it had before")]
     public static partial void Missing(ILogger logger, string name, string fingerprint, string source);
 
     [LoggerMessage(

@@ -41,6 +41,12 @@ internal static class StartSummary
         WriteDrives(node, output);
         string? shared = SharedDevices.Describe([.. node.Drives.Bays.Where(bay => bay.Drive is not null).Select(bay => bay.Name)]);
         output.WriteLine($"  Erasure code  {Describe(node.Layout, shared)}");
+        if (model.Topology.IsDistributed && shared is null)
+        {
+            // The node does not yet know the disks of the others.
+            output.WriteLine("                Drives that share a disk fail together; \"cairn admin verdict\" reports them");
+        }
+
         if (model.Backup.Target is { } backup)
         {
             output.WriteLine($"  Backup        {backup.Location}");

@@ -58,7 +58,10 @@ public sealed class ObjectCommandTests
         await shell.CallAsync("-c", $"cairn ready --wait 60 --endpoint {node.Endpoint}\n{Session}");
 
         await node.KillAsync();
-        ProgramResult afterwards = await shell.RunAsync(["-c", $"cairn ls --endpoint {node.Endpoint}"]);
-        Assert.Contains("found no credentials", afterwards.Errors, StringComparison.Ordinal);
+        foreach (string command in (string[])["ls", "admin verdict"])
+        {
+            ProgramResult afterwards = await shell.RunAsync(["-c", $"cairn {command} --endpoint {node.Endpoint}"]);
+            Assert.Matches("found no credentials.*CAIRN_CREDENTIALS_FILE", afterwards.Errors);
+        }
     }
 }

@@ -55,6 +55,15 @@ public sealed class SourceCommandTests : IDisposable
         Assert.Contains("does not support Kafka sources. Upgrade it.", result.Errors);
     }
 
+    [Fact]
+    public async Task A_command_without_credentials_says_so_instead_of_repeating_the_advice_for_http_clients()
+    {
+        _environment.Remove("TABLES_API_KEY");
+        ProgramResult result = await RunWithResponseAsync("list", 401, """{"error": "Send an API key in the header X-API-Key."}""");
+        Assert.Equal(1, result.ExitCode);
+        Assert.Matches("^cairn sql: found no credentials.*TABLES_API_KEY", result.Errors);
+    }
+
     [Theory]
     [InlineData("--dry-run")]
     [InlineData("--key a")]

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Cairn.Cli.Credentials;
 using Cairn.Cli.Input;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
@@ -30,8 +31,7 @@ internal static class AdminAction
             S3ClientOptions target = endpoint.Read(parsed, Environment.GetEnvironmentVariable, problems);
             if (target.AccessKey.Length == 0 || target.SecretKey.Length == 0)
             {
-                problems.Add(
-                    "--access-key, --secret-key: provide the credentials of root or an authorized user, preferably in the environment");
+                problems.Add(CredentialReader.DescribeMissing(target.Endpoint, "use --access-key and --secret-key"));
             }
 
             foreach (string problem in problems)

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using Cairn.Cli.Credentials;
 using Cairn.Cli.Output;
 using Cairn.Cli.Remote;
 using Cairn.Cli.Transfers;
@@ -126,10 +127,7 @@ internal sealed class ObjectSession(
     {
         if (Home.AccessKey.Length == 0 && !Home.IsAnonymous)
         {
-            throw new UsageException(
-                $"found no credentials for {Home.Endpoint}; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, "
-                + "or use --profile. For a node that is running on this machine, you can also name its credentials "
-                + "file in CAIRN_CREDENTIALS_FILE");
+            throw new UsageException(CredentialReader.DescribeMissing(Home.Endpoint, "use --profile"));
         }
 
         return Connect(Home);

@@ -12,6 +12,10 @@ function describe(margin: Safety['reads'], safety: Safety, weakest: string): str
   return `survive the loss of ${units.join(', or ')}${margin.drives === 0 ? `, but not of ${weakest}` : ''}`;
 }
 
+function describeFailure(nodes: number): string {
+  return nodes === 1 ? 'one more node fails' : `${nodes} more nodes fail`;
+}
+
 /** How many drives, nodes and zones can fail before reads fail, and before writes fail. */
 export function Margins({ safety, sharesDisks }: { safety: Safety; sharesDisks: boolean }) {
   const [reads, reduced, writes] = [safety.reads, safety.reducedReads, safety.writes].map(margin =>
@@ -24,7 +28,7 @@ export function Margins({ safety, sharesDisks }: { safety: Safety; sharesDisks: 
       {!safety.accepts.standard && safety.accepts.deletes && ' Deletes work.'}
       {voters !== undefined &&
         voters < (safety.reads?.nodes ?? 0) &&
-        ` Starting a node needs a majority of the voters, which survives the loss of ${counted(voters, 'node')}.`}
+        ` If ${describeFailure(voters + 1)}, no other node can start, because a start needs a majority of the voters.`}
     </p>
   );
 }

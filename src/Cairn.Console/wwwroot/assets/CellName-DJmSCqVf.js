@@ -1,0 +1,1 @@
+import{Sn as e}from"./index-CiWEX2SN.js";var t={name:`_name_1llcz_2`},n=e();function r({children:e,isMain:r}){return r?n.jsx(`strong`,{className:t.name,children:e}):n.jsx(`span`,{className:t.name,children:e})}export{r as t};

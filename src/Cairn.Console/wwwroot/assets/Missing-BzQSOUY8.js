@@ -1,0 +1,1 @@
+import{Sn as e,St as t,dt as n,wt as r}from"./index-CiWEX2SN.js";var i=e();function a({nodes:e,asOf:a}){return e.length===0?null:i.jsxs(n,{state:`warn`,children:[i.jsxs(`strong`,{children:[`No data from `,t(e),` as of `,r(a),`.`]}),` `,e.length===1?`The node is not responding or runs`:`The nodes are not responding or run`,` an older version.`]})}export{a as t};

@@ -1,4 +1,0 @@
-import{H as e,Qt as t,V as n,W as r}from"./index-BNnT7LBK.js";async function*i(e){let t=e.getReader(),n=new TextDecoder,r=``;for(let e=await t.read();!e.done;e=await t.read()){let t=(r+n.decode(e.value,{stream:!0})).split(`
-
-`);r=t.pop();for(let e of t.map(e=>e.split(`
-`))){let t=t=>e.find(e=>e.startsWith(t))?.slice(t.length),n=t(`data: `);n!==void 0&&(yield{name:t(`event: `)??`message`,data:n})}}}var a=(e,t)=>n(`audit${e}`,t),o=e=>n(`settings`,e),s=(e,t)=>r(`settings/${e}`,{value:t});async function c(n,r,a){try{for await(let{name:o,data:s}of i((await e(n,r)).body)){if(o===`end`){let{code:e,message:n,requestId:r}=JSON.parse(s);throw new t(200,e,n,r)}a(JSON.parse(s))}}catch(e){if(e instanceof t)throw e}throw new t(0,`NoAnswer`,`The connection was lost.`)}export{o as i,c as n,a as r,s as t};

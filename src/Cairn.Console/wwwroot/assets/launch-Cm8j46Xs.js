@@ -1,0 +1,1 @@
+import{$t as e,Nt as t}from"./index-CiWEX2SN.js";var n=null;function r(r){n=r,t(`/tables${e({query:r,view:`rows`})}`)}function i(){let e=n;return n=null,e}export{i as n,r as t};

@@ -1,1 +1,0 @@
-import{$t as e,Nt as t}from"./index-BNnT7LBK.js";var n=null;function r(r){n=r,t(`/tables${e({query:r,view:`rows`})}`)}function i(){let e=n;return n=null,e}export{i as n,r as t};

@@ -1,1 +1,0 @@
-import{$ as e,En as t,wn as n}from"./index-BNnT7LBK.js";var r=t(n(),1);function i(){let[t,n]=r.useState(!1),[i,a]=r.useState(null);return{isBusy:t,error:i,save:async(t,r,i)=>{n(!0),a(null);try{return await t(),r!==void 0&&e(r,i===void 0?{}:{undo:i}),!0}catch(e){return a(e),!1}finally{n(!1)}}}}export{i as t};
