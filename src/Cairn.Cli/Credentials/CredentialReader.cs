@@ -25,7 +25,7 @@ internal sealed class CredentialReader(Func<string, string?> environment)
     /// <param name="endpoint">The server.</param>
     /// <param name="alternative">What else the command accepts, to follow the word "or".</param>
     public static string DescribeMissing(Uri endpoint, string alternative) =>
-        $"found no credentials for {endpoint}; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or {alternative}. "
+        $"found no credentials for {endpoint.Authority}; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or {alternative}. "
         + "For a node that is running on this machine, you can also name its credentials file in CAIRN_CREDENTIALS_FILE";
 
     /// <summary>Adds the credentials of a command that reads no AWS profiles.</summary>

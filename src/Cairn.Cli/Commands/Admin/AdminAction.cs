@@ -29,7 +29,7 @@ internal static class AdminAction
         {
             var problems = new List<string>();
             S3ClientOptions target = endpoint.Read(parsed, Environment.GetEnvironmentVariable, problems);
-            if (target.AccessKey.Length == 0 || target.SecretKey.Length == 0)
+            if (problems.Count == 0 && (target.AccessKey.Length == 0 || target.SecretKey.Length == 0))
             {
                 problems.Add(CredentialReader.DescribeMissing(target.Endpoint, "use --access-key and --secret-key"));
             }
