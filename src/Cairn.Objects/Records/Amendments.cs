@@ -24,7 +24,8 @@ internal readonly record struct Amendments(Ballot Tags, Ballot Acl, Ballot Reten
             : now);
 
     /// <summary>Merges a record that has these times with another copy of it, one property at a time.</summary>
-    /// <returns>The record and its times. The times equal these if the other copy has nothing new.</returns>
+    /// <remarks>An imported version that has lost its ID at one site loses it at all: see RepeatedImports.</remarks>
+    /// <returns>The record and its times. The times equal these if the other copy has no later change by a client.</returns>
     public (VersionRecord Record, Amendments Times) Merge(VersionRecord own, Amendments times, VersionRecord other) =>
         RankFirstLocks(own.Fields, times, other.Fields).MergeRanked(own, times.RankFirstLocks(other.Fields, this, own.Fields), other);
 
@@ -64,6 +65,7 @@ internal readonly record struct Amendments(Ballot Tags, Ballot Acl, Ballot Reten
     {
         bool takesRetention = Rank(other.Fields.Retention, times.Retention).CompareTo(Rank(own.Fields.Retention, Retention)) > 0;
         RecordFields fields = own.Fields;
+        fields = other.Fields.Origin == Guid.Empty && fields.Origin is not null ? fields.WithOrigin(Guid.Empty) : fields;
         fields = times.Acl > Acl ? fields.WithAcl(other.Fields.Acl) : fields;
         fields = takesRetention ? fields.WithRetention(other.Fields.Retention) : fields;
         fields = times.LegalHold > LegalHold ? fields.WithLegalHold(other.Fields.LegalHold) : fields;

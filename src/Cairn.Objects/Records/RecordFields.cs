@@ -52,7 +52,7 @@ internal sealed class RecordFields
     /// <summary>All fields, each as number, size and bytes.</summary>
     public ReadOnlySpan<byte> Encoded => _encoded;
 
-    /// <summary>The id that another store gave the version, empty for a null version; null: the version was made here.</summary>
+    /// <summary>The ID that another store gave the version, empty if it goes by its slot; null: the version was made here.</summary>
     /// <exception cref="RecordFormatException">Malformed.</exception>
     public Guid? Origin => FindOrigin(_encoded);
 

@@ -58,7 +58,7 @@ public sealed record SharedWrite
         }
 
         (VersionRecord record, Amendments times) = Amended.Merge(Record, copy.Amended, copy.Record);
-        return times == Amended ? this : this with { Record = record, Amended = times };
+        return times == Amended && record.Fields.Origin == Record.Fields.Origin ? this : this with { Record = record, Amended = times };
     }
 
     /// <summary>Does the same for a null version. Copies that two sites have imported count as a write of the lower site.</summary>

@@ -35,6 +35,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
     private SlotState _incoming = request.State;
     private long _drops = request.Drops;
     private MergeOutcome _outcome;
+    private bool _hasJoinedOthers;
     private Ballot? _gone;
     private SavedChunks? _chunks;
 
@@ -87,6 +88,12 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
             if (_next is null)
             {
                 await (_chunks?.DropAsync(cancellationToken) ?? ValueTask.CompletedTask);
+                if (_shown is { } shown)
+                {
+                    await new RepeatedImports(engine.Quorum)
+                        .SeparateAsync(bucket!.Id, _name.Key, shown, _hasJoinedOthers, cancellationToken);
+                }
+
                 return _outcome;
             }
 
@@ -128,6 +135,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
                     : MutationDecision.Nothing;
                 isChanged = decision.Draft is not null;
                 _used?.IsKept = true;
+                _hasJoinedOthers |= _used is not null && state.Current is not null;
                 return decision;
             },
             cancellationToken);
@@ -282,6 +290,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
         if (held.Shown is { } present && present.Value.Birth == shown.Id.Birth)
         {
             bool isSame = present.Lineage.Amended == shown.Amended
+                && present.Record.Fields.Origin == shown.Record.Fields.Origin
                 && present.Lineage.Hidden.SequenceEqual(lineage.Hidden)
                 && held.State.Vector.Knows(merged.Vector);
             return isSame ? MutationDecision.Nothing : MutationDecision.Accept(Amend(present, shown, lineage));

@@ -12,7 +12,7 @@ public sealed record ObjectDescription
     /// <summary>Null for the null version.</summary>
     public required VersionId Version { get; init; }
 
-    /// <summary>The id that another store gave the version, empty for a null version; null: the version was made here.</summary>
+    /// <summary>The ID that another store gave the version, empty if it goes by its slot; null: the version was made here.</summary>
     public Guid? Origin { get; init; }
 
     /// <summary>The version id as clients know it.</summary>

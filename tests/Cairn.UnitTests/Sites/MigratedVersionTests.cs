@@ -4,6 +4,7 @@ using Cairn.Objects.Records;
 using Cairn.Objects.Sites;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Checksums;
+using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Simulation;
 using Cairn.TestSupport.Simulation.Sites;
 using Cairn.TestSupport.Simulation.Stores;
@@ -74,6 +75,71 @@ public sealed class MigratedVersionTests
             Task<Exception?> MergeAsync(byte[] body) => target.CallAsync(store => Record.ExceptionAsync(async () =>
                 await store.Replicas.MergeAsync(
                     new MergeRequest(state with { Writes = [state.Writes[0] with { Body = body }] }, writes => writes[0]), default)));
+        });
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void The_upper_copy_of_a_version_that_was_imported_twice_keeps_the_ID(bool isMarker, bool meetsAtOneSite) =>
+        Run(async (all, first, second) =>
+        {
+            all.CutAll();
+            Content ahead = all.Contents.Create(10);
+            foreach (TimeSpan skew in (TimeSpan[])[TimeSpan.FromHours(1), TimeSpan.Zero])
+            {
+                second.Skew = skew;
+                await all.World.DelayAsync(TimeSpan.FromSeconds(5));
+                (await all.PutAsync(second, new PutRequest { Bucket = Bucket, Key = "a" }, ahead)).Demand();
+            }
+
+            await all.World.DelayAsync(TimeSpan.FromSeconds(20));
+            Content content = all.Contents.Create(Size);
+            VersionOrigin origin = new(Guid.AllBitsSet, all.World.Root.Time.GetUtcNow() - TimeSpan.FromSeconds(10));
+            (VersionId lower, VersionId upper) = (await ImportAsync(first), await ImportAsync(second));
+            Assert.True(lower.Birth < upper.Birth);
+            if (meetsAtOneSite)
+            {
+                // The first site never sees the upper copy, so it learns the new name only from the second.
+                SlotState state = await first.CallAsync(store => store.Replicas.ReadAsync(new(Bucket, "a", lower), Size, default));
+                await second.CallAsync(store => store.Replicas.MergeAsync(new MergeRequest(state, writes => writes[0]), default));
+            }
+            else
+            {
+                await MeetAsync();
+                await AssertNamesAsync([origin.Id.ToString(), lower.ToString()]);
+            }
+
+            await second.CallAsync(async store =>
+            {
+                Assert.Equal(upper, (await store.FindVersionAsync(Bucket, "a", origin.Id, default)).Demand());
+                return (await store.DeleteAsync(Bucket, "a", upper, condition: null, default)).Demand();
+            });
+            await MeetAsync();
+            await AssertNamesAsync([lower.ToString()]);
+            foreach (SimSite site in all.Sites)
+            {
+                Assert.Equal(isMarker ? null : content.Bytes, await SimFederation.ReadAsync(site, Bucket, "a", lower));
+            }
+
+            async Task<VersionId> ImportAsync(SimSite site) => isMarker
+                ? (await site.CallAsync(store => store.PutMarkerAsync(Bucket, "a", origin, default))).Demand().Version
+                : (await all.PutAsync(site, new PutRequest { Bucket = Bucket, Key = "a", Origin = origin }, content)).Demand().Version;
+
+            Task MeetAsync()
+            {
+                all.Network.Faults.MendAll();
+                return all.SettleAsync();
+            }
+
+            async Task AssertNamesAsync(string[] expected)
+            {
+                foreach (SimSite site in all.Sites)
+                {
+                    IReadOnlyList<ObjectDescription> versions = await site.CallAsync(store => SimFederation.ListAsync(store, Bucket));
+                    Assert.Equal(expected, versions.Where(version => version.ETag != ahead.ETag).Select(version => version.VersionName));
+                }
+            }
         });
 
     private static Task<PutReceipt> UploadAsync(SimSite site, PutRequest request, Content[] parts) => site.CallAsync(async store =>

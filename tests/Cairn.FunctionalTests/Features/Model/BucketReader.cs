@@ -15,11 +15,11 @@ internal sealed class BucketReader(FeatureRun run, ModelStore store, string buck
         List<SeenVersion> versions = [];
         await foreach (S3ListedVersion listed in store.Client.ListVersionsAsync(bucket, "", 1000, default))
         {
-            if (versions.Find(earlier => (earlier.Key, earlier.Listed.Id) == (listed.Key, listed.Id)) is { } upper)
+            bool isListed = versions.Exists(earlier => (earlier.Key, earlier.Listed.Id) == (listed.Key, listed.Id));
+            Assert.False(isListed, $"{store}: {listed} is listed twice.");
+            if (versions.Find(earlier => IsUpperCopy(earlier, listed)) is { } upper)
             {
-                string message = $"{store}: {listed} is listed twice.";
-                Assert.True(run.Twin is { } twin && (twin.Clock.HasJumped || run.Home.Clock.HasJumped) && upper.HasForeignId, message);
-                throw new ImportedTwiceException(message);
+                throw new ImportedTwiceException($"{store} keeps {upper} twice.");
             }
 
             SeenVersion? known = Array.Find(before.Versions, version => version.Listed == listed);
@@ -38,6 +38,11 @@ internal sealed class BucketReader(FeatureRun run, ModelStore store, string buck
 
     public async Task<bool> HasDefaultRetentionAsync() =>
         (await store.Client.FindBucketSettingAsync(bucket, "object-lock", default))?.Contains("<Rule>", StringComparison.Ordinal) == true;
+
+    private bool IsUpperCopy(SeenVersion upper, S3ListedVersion lower) =>
+        run.Twin is { } twin && (twin.Clock.HasJumped || run.Home.Clock.HasJumped) && upper.HasForeignId
+        && new SeenVersion(lower, Write: null) is { HasForeignId: false, IsNull: false }
+        && (upper.Key, upper.Listed.ModifiedAt, upper.Listed.ETag) == (lower.Key, lower.ModifiedAt, lower.ETag);
 
     private async Task<BucketView> AddSettingsAsync(BucketView view)
     {

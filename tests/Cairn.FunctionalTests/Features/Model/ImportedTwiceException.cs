@@ -1,5 +1,5 @@
 namespace Cairn.FunctionalTests.Features.Model;
 
-/// <summary>Ends a seed in which a version is listed twice after a wrong clock. The model cannot tell the copies apart.</summary>
-/// <remarks>See: "Dates are wrong" in docs/concepts/limits.md.</remarks>
+/// <summary>Ends a seed in which the sites keep a version twice after a wrong clock. The model cannot follow the new ID.</summary>
+/// <remarks>See: docs/design/clocks.md.</remarks>
 internal sealed class ImportedTwiceException(string message) : Exception(message);
