@@ -1,3 +1,4 @@
+using System.Text;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
@@ -95,27 +96,92 @@ public sealed class VersionExpiryTests
         Assert.True(record.Fields.LegalHold);
     });
 
-    private static void Run(Func<QuorumFixture, Func<LifecycleVerdict, Task<bool>>, Task> scenario) => QuorumFixture.Run(4, async store =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void While_a_key_has_a_lost_version_no_other_noncurrent_one_goes(bool isTheLostOne) => Run(async (store, expiry) =>
     {
-        await store.MakeBucketAsync();
-        BucketCatalog catalog = new(store.Quorum, store.Engine.Environment, peers: null);
-        ObjectResult<BucketDescription> bucket = await catalog.UpdateAsync(
-            "bucket", found => found with { Versioning = BucketVersioning.Enabled }, default);
-        Assert.True(bucket.IsOk);
-        VersionRequirement requirement = new(store.Engine, new LayoutOfOne(store.Engine.Layout));
-        SiteRecords site = new(store.Engine, null!, catalog, requirement);
-        VersionExpiry expiry = new(new ObjectWrites(store.Engine, site, null!, null!), new BucketWrites(catalog, null!))
-        {
-            Sites = new SiteGuard(site, LifecycleDay.Real, store.Engine.Environment.Time),
-        };
-        await scenario(store, async verdict =>
-        {
-            ObjectResult<bool> ended = await expiry.EndAsync(
-                bucket.Value, Key, verdict, store.World.Root.Time.GetUtcNow(), default);
-            Assert.Equal(ObjectError.None, ended.Error);
-            return ended.Value;
-        });
+        RegisterValue older = await PutAsync(store);
+        RegisterValue newer = await PutAsync(store);
+        Assert.True(await store.Engine.Losses.TryAddAsync(KeyOf(), isTheLostOne ? older.Slot : newer.Slot, isUndecided: false));
+        Assert.Equal(isTheLostOne, await expiry(Replaced(older)));
     });
+
+    [Theory]
+    [InlineData(nameof(Surroundings.IsOwed))]
+    [InlineData(nameof(Surroundings.IsQueued))]
+    public void A_version_stays_while_its_key_waits_for_replication(string reason) => Run(
+        new Surroundings { IsOwed = reason == nameof(Surroundings.IsOwed), IsQueued = reason == nameof(Surroundings.IsQueued) },
+        async (store, expiry) =>
+        {
+            RegisterValue older = await PutAsync(store);
+            await PutAsync(store);
+            Assert.False(await expiry(Replaced(older)));
+            Assert.NotNull((await ReadAsync(store, older.Slot)).Slot);
+        });
+
+    [Theory]
+    [InlineData("nothing")]
+    [InlineData("an excused site")]
+    [InlineData("a filter")]
+    [InlineData("a removal")]
+    [InlineData("an older version")]
+    public void A_site_keeps_a_delete_marker_that_may_hide_a_version(string doubt) => Run(
+        new Surroundings { HasExcusedSite = doubt == "an excused site", HasFilter = doubt == "a filter" },
+        async (store, expiry) =>
+        {
+            byte[] sites = BucketRecordCodec.Encode(new BucketRecord { Id = new BucketId(8), State = BucketState.Live });
+            await WriteAsync(RegisterKey.Of(RegisterSpace.Buckets, default, Encoding.UTF8.GetBytes(BucketCatalog.SitesBucket)), sites);
+            await (doubt == "an older version" ? PutAsync(store) : Task.CompletedTask);
+            if (doubt == "a removal")
+            {
+                RegisterKey removal = RegisterNames.OfObject(new BucketId(8), $"{SiteRecords.RemovalPrefix}bucket/{Key}");
+                await WriteAsync(removal, Encode(RecordFields.None));
+            }
+
+            RegisterValue marker = await PutAsync(store);
+            Assert.Equal(doubt == "nothing", await expiry(new(marker, new(Key, marker.Birth.Time) { IsDeleteMarker = true }, "rule")));
+
+            async Task WriteAsync(RegisterKey key, byte[] body) =>
+                (await store.Quorum.WriteAsync(key, new RegisterDraft { Slot = VersionId.Null, Body = body }, default)).Demand();
+        });
+
+    [Fact]
+    public void Nothing_goes_in_a_bucket_that_was_created_again_under_the_same_name() => Run(
+        new Surroundings { JudgedBucket = new BucketId(6) },
+        async (store, expiry) =>
+        {
+            RegisterKey former = RegisterNames.OfObject(new BucketId(6), Key);
+            RegisterDraft draft = new() { Body = Encode(RecordFields.None) };
+            Assert.False(await expiry(Expired((await store.Quorum.WriteAsync(former, draft, default)).Demand())));
+        });
+
+    private static void Run(Func<QuorumFixture, Func<LifecycleVerdict, Task<bool>>, Task> scenario) => Run(around: null, scenario);
+
+    private static void Run(Surroundings? around, Func<QuorumFixture, Func<LifecycleVerdict, Task<bool>>, Task> scenario) =>
+        QuorumFixture.Run(4, async store =>
+        {
+            await store.MakeBucketAsync();
+            BucketCatalog catalog = new(store.Quorum, store.Engine.Environment, peers: null);
+            ObjectResult<BucketDescription> bucket = await catalog.UpdateAsync(
+                "bucket", found => found with { Versioning = BucketVersioning.Enabled }, default);
+            Assert.True(bucket.IsOk);
+            VersionRequirement requirement = new(store.Engine, new LayoutOfOne(store.Engine.Layout));
+            SiteRecords site = new(store.Engine, null!, catalog, requirement) { View = around };
+            VersionExpiry expiry = new(new ObjectWrites(store.Engine, site, null!, null!), new BucketWrites(catalog, null!))
+            {
+                Sites = new SiteGuard(site, LifecycleDay.Real, store.Engine.Environment.Time),
+                Losses = store.Engine.Losses,
+                IsOwedAsync = (_, _, _) => new(around?.IsOwed == true),
+            };
+            BucketDescription judged = bucket.Value with { Id = around?.JudgedBucket ?? bucket.Value.Id };
+            await scenario(store, async verdict =>
+            {
+                ObjectResult<bool> ended = await expiry.EndAsync(judged, Key, verdict, store.World.Root.Time.GetUtcNow(), default);
+                Assert.Equal(ObjectError.None, ended.Error);
+                return ended.Value;
+            });
+        });
 
     private static LifecycleVerdict Expired(RegisterValue version) => new(version, new(Key, version.Birth.Time), "rule");
 
@@ -139,5 +205,33 @@ public sealed class VersionExpiryTests
         ObjectResult<ResolvedRegister> read = await store.Quorum.ReadAsync(KeyOf(), slot, withInline: false, default);
         Assert.True(read.IsOk);
         return read.Value;
+    }
+
+    /// <summary>What replication and the other sites say. Unless a property is set, they are up to date.</summary>
+    private sealed class Surroundings : ISiteView
+    {
+        public bool IsOwed { get; init; }
+
+        public bool IsQueued { get; init; }
+
+        public bool HasExcusedSite { get; init; }
+
+        public bool HasFilter { get; init; }
+
+        public BucketId? JudgedBucket { get; init; }
+
+        public bool KnowsDerivedMarkers => false;
+
+        public DateTimeOffset GetComplete(string bucket, bool heedsExcuses) => !HasExcusedSite ? DateTimeOffset.MaxValue.AddDays(-1)
+            : heedsExcuses ? DateTimeOffset.MaxValue
+            : DateTimeOffset.UnixEpoch;
+
+        public ValueTask<bool> IsQueuedAsync(string bucket, string key, CancellationToken cancellationToken) => new(IsQueued);
+
+        public ValueTask<bool> ReceivesAllAsync(string bucket, string key, CancellationToken cancellationToken) => new(!HasFilter);
+
+        public ValueTask<string?> FindCopyAsync(SlotName name, CancellationToken cancellationToken) => throw new NotSupportedException();
+
+        public ValueTask ResyncAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
     }
 }
