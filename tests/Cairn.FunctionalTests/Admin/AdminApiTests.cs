@@ -183,20 +183,28 @@ public sealed class AdminApiTests(S3Server server)
         Assert.Equal(200, (await server.Raw.PutAsync($"/{bucket}/kept/a", new string('a', 500_000))).Status);
         Assert.Equal(200, (await server.Raw.PutAsync($"/{bucket}/b", "b")).Status);
 
-        HealReport report = await client.StartHealAsync(
-            new HealRequest { Bucket = bucket, Prefix = "kept/", Verify = true }, TestContext.Current.CancellationToken);
-        Assert.Equal((true, bucket, "kept/", true), (report.IsNew, report.Bucket, report.Prefix, report.Verify));
-        while (report.State == "running")
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(20), TestContext.Current.CancellationToken);
-            report = await client.GetHealAsync(TestContext.Current.CancellationToken);
-        }
-
+        // The upload is acknowledged before the slowest drive has it. The first check ends only when that drive has it too.
+        Assert.True((await CheckAsync()).IsWhole);
+        HealReport report = await CheckAsync();
         HealNodeReport node = Assert.Single(report.Nodes);
         Assert.Equal(("done", true, 4), (report.State, report.IsWhole, node.Checked));
         Assert.Equal((0, 0), (node.Repaired, node.Unrepaired));
         Assert.InRange(node.Bytes, 1_000_000, 1_100_000);
         Assert.True(report.Contents is { Intact: 1, Damaged: 0, DamagedObjects: [] });
+
+        async Task<HealReport> CheckAsync()
+        {
+            HealReport run = await client.StartHealAsync(
+                new HealRequest { Bucket = bucket, Prefix = "kept/", Verify = true }, TestContext.Current.CancellationToken);
+            Assert.Equal((true, bucket, "kept/", true), (run.IsNew, run.Bucket, run.Prefix, run.Verify));
+            while (run.State == "running")
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(20), TestContext.Current.CancellationToken);
+                run = await client.GetHealAsync(TestContext.Current.CancellationToken);
+            }
+
+            return run;
+        }
     }
 
     [Theory]
