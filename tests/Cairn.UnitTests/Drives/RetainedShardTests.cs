@@ -1,7 +1,6 @@
 using Cairn.Drives;
 using Cairn.Drives.Index;
 using Cairn.Drives.Local;
-using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 using Cairn.Drives.Retention;
 using Cairn.Drives.Shards;
@@ -59,9 +58,11 @@ public sealed class RetainedShardTests
     });
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    public void A_retained_file_without_a_row_is_adopted_only_if_it_is_complete(int missingBytes) => Run(async drive =>
+    [InlineData(0, null)]
+    [InlineData(1, null)]
+    [InlineData(0, 10)]
+    [InlineData(0, ShardLayout.HeaderSize + 4000)]
+    public void A_retained_file_without_a_row_is_adopted_only_if_it_is_intact(int missingBytes, int? damagedByte) => Run(async drive =>
     {
         await RetainAsync(drive);
         DataId data = await drive.SealShardAsync(Content);
@@ -70,11 +71,17 @@ public sealed class RetainedShardTests
         Assert.False(await Expect.Ok(Local(drive).FreeRetainedAsync(new HashSet<DataId> { data }, Local(drive).Retentions, default)));
         Assert.True(await IsRetainedAsync(drive, data));
 
+        if (damagedByte is { } offset)
+        {
+            drive.Disk.Names.Find(ShardFiles.PathOf(data))!.Flip(offset, 1);
+        }
+
         DriveResult<IShardWriter> created = await drive.Drive.CreateShardAsync(data, Content.Length + missingBytes, default);
         await (created.IsOk ? created.Value.DisposeAsync() : ValueTask.CompletedTask);
 
-        Assert.Equal(missingBytes == 0 ? 1 : 0, drive.Disk.Tables.Table(IndexFamily.Shards).Count());
-        if (missingBytes == 0)
+        bool isIntact = (missingBytes, damagedByte) is (0, null);
+        Assert.Equal(isIntact ? 1 : 0, drive.Disk.Tables.Table(IndexFamily.Shards).Count);
+        if (isIntact)
         {
             await drive.PutAsync(Key, DriveFixture.VersionEntry(drive.NextBallot(), "healed", data));
             Assert.Equal(Content, await drive.ReadShardAsync(data));

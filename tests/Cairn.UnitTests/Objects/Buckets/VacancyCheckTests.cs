@@ -1,4 +1,3 @@
-using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
@@ -57,7 +56,25 @@ public sealed class VacancyCheckTests
         Assert.Equal(ObjectError.BucketNotEmpty, await new VacancyCheck(store.Engine).RunAsync(Bucket, [true, true, true, true], default));
     });
 
-    private static Task CloseAsync(IDrive drive) => Expect.Ok(drive.SetBucketGateAsync(new BucketGate(Bucket, 1, IsClosed: true), default));
+    [Fact]
+    public void A_version_counts_beside_the_tombstone_of_another() => Run(async store =>
+    {
+        RegisterKey key = QuorumFixture.Key("a");
+        (await store.WriteAsync(key, "live", isVersion: true)).Demand();
+        await store.SettleAsync();
+        RegisterEntry removed = DriveFixture.NullEntry(store.Engine.Clock.Next(), "");
+        foreach (FaultyDrive drive in store.Drives)
+        {
+            AcceptRequest removal = new(key, DriveFixture.Tombstone(removed, removed.Ballot), null, false);
+            await Expect.Ok(drive.AcceptAsync(removal, default));
+            await CloseAsync(drive);
+        }
+
+        Assert.Equal(ObjectError.BucketNotEmpty, await new VacancyCheck(store.Engine).RunAsync(Bucket, [true, true, true, true], default));
+    });
+
+    private static Task CloseAsync(FaultyDrive drive) =>
+        Expect.Ok(drive.SetBucketGateAsync(new BucketGate(Bucket, 1, IsClosed: true), default));
 
     private static void Run(Func<QuorumFixture, Task> test) => QuorumFixture.Run(4, test, seeds: 1);
 }

@@ -146,6 +146,18 @@ public sealed class VersionExpiryTests
                 (await store.Quorum.WriteAsync(key, new RegisterDraft { Slot = VersionId.Null, Body = body }, default)).Demand();
         });
 
+    [Theory]
+    [InlineData(-30, -48)]
+    [InlineData(30, 0)]
+    public void A_site_applies_its_rules_only_up_to_a_midnight_that_it_knows_all_about(int knownHours, int expectedHours) =>
+        QuorumFixture.Run(1, async store =>
+        {
+            DateTimeOffset midnight = LifecycleDay.Real.BeginOf(store.World.Root.Time.GetUtcNow());
+            SiteRecords site = new(store.Engine, null!, null!, null!) { View = new Surroundings { Known = midnight.AddHours(knownHours) } };
+            SiteGuard guard = new(site, LifecycleDay.Real, store.Engine.Environment.Time);
+            Assert.Equal(midnight.AddHours(expectedHours), await guard.FindMidnightAsync("bucket", midnight, default));
+        });
+
     [Fact]
     public void Nothing_goes_in_a_bucket_that_was_created_again_under_the_same_name() => Run(
         new Surroundings { JudgedBucket = new BucketId(6) },
@@ -220,11 +232,12 @@ public sealed class VersionExpiryTests
 
         public BucketId? JudgedBucket { get; init; }
 
+        public DateTimeOffset Known { get; init; } = DateTimeOffset.MaxValue.AddDays(-1);
+
         public bool KnowsDerivedMarkers => false;
 
-        public DateTimeOffset GetComplete(string bucket, bool heedsExcuses) => !HasExcusedSite ? DateTimeOffset.MaxValue.AddDays(-1)
-            : heedsExcuses ? DateTimeOffset.MaxValue
-            : DateTimeOffset.UnixEpoch;
+        public DateTimeOffset GetComplete(string bucket, bool heedsExcuses) =>
+            !HasExcusedSite ? Known : heedsExcuses ? DateTimeOffset.MaxValue : DateTimeOffset.UnixEpoch;
 
         public ValueTask<bool> IsQueuedAsync(string bucket, string key, CancellationToken cancellationToken) => new(IsQueued);
 

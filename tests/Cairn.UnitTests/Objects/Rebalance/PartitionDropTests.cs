@@ -3,6 +3,7 @@ using Cairn.Drives.Registers;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
 using Cairn.Primitives.Ids;
+using Cairn.TestSupport.Drives;
 using Cairn.UnitTests.Objects.Commit;
 using Xunit;
 
@@ -29,6 +30,27 @@ public sealed class PartitionDropTests
         PartitionDrop drop = new(store.Engine);
         Assert.Equal([left], await drop.RunAsync([left], store.Engine.Layout.CallEpoch, default));
         Assert.Empty((await former.Inner.ReadAsync(Key, null, false, default)).Value.Entries);
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_lone_copy_goes_only_if_its_partition_can_be_asked(bool canBeAsked) => QuorumFixture.Run(4, async store =>
+    {
+        await store.MakeBucketAsync();
+        FaultyDrive former = store.DrivesOf(Key)[0];
+        RegisterEntry copy = DriveFixture.NullEntry(store.Engine.Clock.Next(), "only here") with { ShardIndex = 1 };
+        await Expect.Ok(former.AcceptAsync(new AcceptRequest(Key, copy, null, false), default));
+        await Expect.Ok(former.CommitAsync(new CommitRequest(Key, copy.Slot, copy.Ballot, []), default));
+        foreach (FaultyDrive drive in store.Drives.Where(drive => drive != former && !canBeAsked))
+        {
+            drive.Refuse = static called => called == "Read" ? DriveFault.Timeout : DriveFault.None;
+        }
+
+        Leftover left = new(store.Engine.HandleOf(former.Id).Index, StoreLayout.PartitionOf(Key), 0);
+        PartitionDrop drop = new(store.Engine);
+        Assert.Equal(canBeAsked ? 1 : 0, (await drop.RunAsync([left], store.Engine.Layout.CallEpoch, default)).Count);
+        Assert.Equal(canBeAsked ? 0 : 1, (await former.Inner.ReadAsync(Key, null, false, default)).Value.Entries.Count);
     });
 
     [Fact]

@@ -1,3 +1,4 @@
+using Cairn.Objects.Buckets;
 using Cairn.Security.Identities;
 using Cairn.Security.Identities.Sessions;
 using Cairn.Security.Policies;
@@ -144,6 +145,59 @@ public sealed class IdentityGuardTests
         Assert.Null(await FindAsync(script, session));
     });
 
+    [Theory]
+    [InlineData("leak bob; on bob", "eves roots")]
+    [InlineData("leak role/r", "bobs other eves roots")]
+    [InlineData("leak " + SourceNames.Root, "bobs other eves")]
+    [InlineData("leak " + SourceNames.Root + " -5", "bobs other")]
+    public void A_leak_ends_the_keys_of_its_source_for_good(string change, string working) => Run(async script =>
+    {
+        script.Store.SkipTime(TimeSpan.FromMinutes(10));
+        await script.DoAsync("user eve; key eves eve; key roots root");
+        SessionKeys role = (await AssumeAsync(script, "bobs", Job)).Keys!;
+        SessionKeys root = (await IssueAsync(script, "root", Job)).Keys!;
+        await script.DoAsync(change);
+
+        string[] keys = ["bobs", "other", "eves", "roots"];
+        Assert.Equal(working.Split(' '), await keys.ToAsyncEnumerable().Where(WorksAsync).ToListAsync());
+        Assert.Null(await FindAsync(script, change.Contains(SourceNames.Root, StringComparison.Ordinal) ? root : role));
+
+        async ValueTask<bool> WorksAsync(string key, CancellationToken cancellationToken) => await script.FindAsync(key) is not null;
+    });
+
+    [Theory]
+    [InlineData("2-users/bob", "off bob")]
+    [InlineData("4-keys/bobs", "key-off bobs")]
+    public void A_namesake_that_is_disabled_at_another_site_is_disabled_here(string item, string change) => Run(async script =>
+    {
+        IdentityItems items = new(script.Store.Store, script.Identities);
+        (string name, SharedItem enabled) = await FindItemAsync(items, item);
+        await script.DoAsync(change);
+        SharedItem disabled = (await FindItemAsync(items, item)).Value;
+        await script.DoAsync("on bob; key-on bobs");
+
+        SharedIdentities shared = new(items, script.Identities);
+        await shared.DisableLikeAsync(name, enabled.Content, enabled.Content, default);
+        Assert.NotNull(await script.FindAsync("bobs"));
+        await shared.DisableLikeAsync(name, enabled.Content, disabled.Content, default);
+        Assert.Null(await script.FindAsync("bobs"));
+    });
+
+    [Theory]
+    [InlineData("3-groups/g")]
+    [InlineData("5-roles/r")]
+    public void What_a_user_was_given_does_not_reach_a_namesake_at_another_site(string item) => Run(async script =>
+    {
+        await script.DoAsync("join bob g");
+        IdentityItems items = new(script.Store.Store, script.Identities);
+        (string name, SharedItem given) = await FindItemAsync(items, item);
+        string user = (await FindItemAsync(items, "2-users/bob")).Key;
+        SharedIdentities shared = new(items, script.Identities);
+
+        Assert.Contains(user, shared.GetReferences(name, shared.OmitUsers(name, given.Content, new HashSet<string>())));
+        Assert.DoesNotContain(user, shared.GetReferences(name, shared.OmitUsers(name, given.Content, new HashSet<string> { user })));
+    });
+
     [Fact]
     public void Only_the_secret_of_a_known_key_is_accepted() => Run(async script =>
     {
@@ -154,6 +208,9 @@ public sealed class IdentityGuardTests
     });
 
     private static void Run(Func<IdentityScript, Task> test) => IdentityScript.Run(Setup, test);
+
+    private static async Task<KeyValuePair<string, SharedItem>> FindItemAsync(IdentityItems items, string suffix) =>
+        (await items.ReadAsync(default)).Single(item => item.Key.EndsWith(suffix, StringComparison.Ordinal));
 
     private static Task<Signer?> FindAsync(IdentityScript script, SessionKeys keys) =>
         script.FindAsync(keys.Credential.AccessKey, keys.Credential.SessionToken);

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text;
 using Cairn.Objects.Documents;
-using Cairn.Security;
 using Cairn.Security.Identities;
 using Cairn.Security.Identities.Changes;
 using Cairn.Security.Identities.Records;
+using Cairn.Security.Identities.Revocation;
 using Cairn.Security.Keys;
 using Cairn.Security.Policies;
 using Cairn.Security.Policies.Documents;
@@ -122,6 +122,8 @@ internal sealed class IdentityScript
             Do(() => edit.State.Users[name] = edit.State.Users[name] with { Expires = After(edit, minutes) }),
         ["drop", var name] => UserChanges.Remove(edit, name),
         ["revoke", var name] => SessionChanges.Revoke(edit, name),
+        ["leak", var source] => new Leak(source, Since: null, CallerKey: "root").End(edit),
+        ["leak", var source, var minutes] => new Leak(source, After(edit, minutes), CallerKey: "root").End(edit),
         ["group", var name, .. var policies] => GroupChanges.Add(edit, name, policies),
         ["group-attach", var name, .. var policies] => GroupChanges.SetPolicies(edit, name, policies),
         ["group-on" or "group-off", var name] => GroupChanges.Switch(edit, name, command[0] == "group-off"),
