@@ -103,7 +103,8 @@ internal sealed partial class ScriptedLog : IDisposable
     private static IndexChange Parse(string word)
     {
         string[] parts = word.TrimStart('-').Split('=');
-        (string name, byte number, bool isMarked) = (parts[0], parts is [_, var text] ? ParseNumber(text) : (byte)0, word[^1] is '!' or '?');
+        (string name, bool isMarked) = (parts[0], word[^1] is '!' or '?');
+        byte number = parts is [_, var text] ? ParseNumber(text) : (byte)0;
         IndexFamily family = name.Length > 1 ? IndexFamily.System : char.IsUpper(name[0]) ? IndexFamily.Shards : IndexFamily.Heads;
         byte[] key = name == "mark" ? [(byte)'w', .. new byte[16]] : Encoding.ASCII.GetBytes(name);
         byte[] row = new byte[41 + RowSeal.Size];
