@@ -50,6 +50,7 @@ public sealed class IndexRepairTests : IAsyncDisposable
         await _drive.ReopenAsync();
         Assert.Equal(DriveState.Online, _drive.Drive.State);
         Assert.NotEmpty(Directory.GetFiles(Path.Combine(_drive.Folder, result.OldIndex), "*.sst"));
+        Assert.Equal(hasWalDirectory, Directory.GetFiles(Path.Combine(_drive.Folder, result.OldIndex), "unused-log-*").Length > 0);
     }
 
     [Theory]

@@ -135,6 +135,16 @@ public sealed class ZeroedLogTests : IDisposable
         AssertIntact(41);
     }
 
+    // Released readers apply the same rule after a rollback.
+    [Fact]
+    public void A_sector_counts_as_unwritten_from_sixteen_zeros_and_no_record_ends_with_fewer_bytes_in_one()
+    {
+        Assert.Equal((false, true), (LogSectors.HasEmptySector(new byte[15], 0), LogSectors.HasEmptySector(new byte[16], 0)));
+        Assert.Equal(
+            [0, .. Enumerable.Range(16, Sector - LogRecord.HeaderSize - 15)],
+            Enumerable.Range(0, Sector).Where(offset => LogSectors.IsSafeBoundary(Sector + offset)));
+    }
+
     // Some values are zeros, and some contain a record.
     private static byte[] DrawValue(Random random)
     {
