@@ -9,6 +9,7 @@ using Cairn.Security.Keys;
 using Cairn.Security.Policies;
 using Cairn.Security.Policies.Documents;
 using Cairn.UnitTests.Objects.Store;
+using Cairn.UnitTests.Security.Sessions;
 using Xunit;
 
 namespace Cairn.UnitTests.Security.Identities;
@@ -78,15 +79,8 @@ internal sealed class IdentityScript
         author,
         default);
 
-    public async Task<Signer?> FindAsync(string accessKey, string? token = null, bool isRootAllowed = true)
-    {
-        CredentialDirectory credentials = new(Identities.Root!.Credential, Identities) { IsRootAllowed = isRootAllowed };
-        IdentityDirectory directory = (await Identities.ReadAsync(default)).Directory!;
-        _ = token is null
-            ? credentials.Find(accessKey, directory, out Signer? signer)
-            : credentials.FindSession(accessKey, token, directory, out signer);
-        return signer;
-    }
+    public Task<Signer?> FindAsync(string accessKey, string? token = null, bool isRootAllowed = true) =>
+        ChainNode.FindAsync(Identities, accessKey, token, isRootAllowed);
 
     private static string InGroup(string group) => $",'Condition':{{'ForAnyValue:StringEquals':{{'aws:groups':'{group}'}}}}";
 

@@ -45,15 +45,17 @@ internal sealed class ChainNode(StoreFixture store)
     public async Task<IdentityDirectory> ReadAsync() => (await Identities.ReadAsync(default)).Directory!;
 
     /// <summary>Authenticates a new request.</summary>
-    public async Task<Signer?> FindAsync(string accessKey, string? token = null)
+    public static async Task<Signer?> FindAsync(IdentityStore identities, string accessKey, string? token, bool isRootAllowed)
     {
-        CredentialDirectory credentials = new(Identities.Root!.Credential, Identities);
-        IdentityDirectory directory = await ReadAsync();
+        CredentialDirectory credentials = new(identities.Root!.Credential, identities) { IsRootAllowed = isRootAllowed };
+        IdentityDirectory directory = (await identities.ReadAsync(default)).Directory!;
         _ = token is null
             ? credentials.Find(accessKey, directory, out Signer? signer)
             : credentials.FindSession(accessKey, token, directory, out signer);
         return signer;
     }
+
+    public Task<Signer?> FindAsync(string accessKey, string? token = null) => FindAsync(Identities, accessKey, token, isRootAllowed: true);
 
     public Task<Signer?> FindAsync(Credential keys) => FindAsync(keys.AccessKey, keys.SessionToken);
 
