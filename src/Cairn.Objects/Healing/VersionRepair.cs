@@ -11,6 +11,7 @@ namespace Cairn.Objects.Healing;
 /// <remarks>
 /// Steps, drive by drive: (1) read the row and every shard; (2) heal the slot where something is wrong, which writes a shard
 /// anew beside the damaged one, puts it in its place and reads it back.
+/// Concurrency: a pass that loses a race with a writer of the key is repeated, so that its failure is not taken for damage.
 /// Failure: the damaged shard stays, with all that is good of it; no other drive is touched.
 /// </remarks>
 internal sealed class VersionRepair(StoreEngine engine, RegisterHealer healer)
@@ -23,22 +24,26 @@ internal sealed class VersionRepair(StoreEngine engine, RegisterHealer healer)
         int total = 0;
         for (int pass = 1; ; pass++)
         {
-            (int repaired, bool isWhole) = await RunOnceAsync(ticket, cancellationToken);
+            (int repaired, bool isWhole, bool hasLostRace) = await RunOnceAsync(ticket, cancellationToken);
             total += repaired;
-            if (isWhole || repaired == 0 || pass == engine.Layout.Width)
+            if (isWhole || (repaired == 0 && !hasLostRace) || pass >= Math.Max(engine.Layout.Width, engine.Options.MaxAttempts))
             {
                 return (total, isWhole);
             }
+
+            await engine.Quorum.Settler.PauseAsync(hasLostRace ? pass : 0, cancellationToken);
         }
     }
 
-    private async ValueTask<(int Repaired, bool IsWhole)> RunOnceAsync(RepairTicket ticket, CancellationToken cancellationToken)
+    private async ValueTask<(int Repaired, bool IsWhole, bool HasLostRace)> RunOnceAsync(
+        RepairTicket ticket, CancellationToken cancellationToken)
     {
         Partition partition = engine.PartitionOf(ticket.Key);
         PositionSet due = await FindDueAsync(partition, ticket, cancellationToken);
         RegisterEntry? newest = await FindNewestAsync(partition, ticket);
         int repaired = 0;
         bool isWhole = true;
+        bool isOutbid = false;
         foreach (DriveReplica drive in partition.Drives.SelectMany(replica => replica.Members))
         {
             if (drive.State is not (DriveState.Online or DriveState.Recovering)
@@ -52,10 +57,15 @@ internal sealed class VersionRepair(StoreEngine engine, RegisterHealer healer)
             repaired += outcome.Verdict == HealVerdict.Healed ? 1 : 0;
             await (outcome.Verdict == HealVerdict.Healed ? engine.TellRepairedAsync(drive.Drive, ticket.Key) : default);
             isWhole &= outcome.Verdict is HealVerdict.Healed or HealVerdict.Nothing;
+            isOutbid |= outcome.IsOutbid;
         }
 
-        return (repaired, isWhole);
+        return (repaired, isWhole, !isWhole && (isOutbid || await IsReplacedAsync(partition, ticket, newest)));
     }
+
+    // An overwrite, a delete or a re-encoding drops the shards from which the repair reads.
+    private static async ValueTask<bool> IsReplacedAsync(Partition partition, RepairTicket ticket, RegisterEntry? earlier) =>
+        !((await FindNewestAsync(partition, ticket))?.Data ?? []).SequenceEqual(earlier?.Data ?? []);
 
     private async ValueTask<PositionSet> FindDueAsync(
         Partition partition, RepairTicket ticket, CancellationToken cancellationToken)

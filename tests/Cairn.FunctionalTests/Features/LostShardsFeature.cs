@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Cairn.Client.Admin;
 using Cairn.FunctionalTests.Damage;
 using Cairn.FunctionalTests.Features.Model;
@@ -58,7 +59,9 @@ internal sealed class LostShardsFeature : Feature
             report = await store.Admin.GetHealAsync(default);
             return report.State == "done" ? null : $"{store}: the check does not end.";
         });
-        Assert.True(report.IsWhole != store.View.Versions.Any(version => version.IsLost), $"{store}: the check reports {report}.");
+        Assert.True(
+            report.IsWhole != store.View.Versions.Any(version => version.IsLost),
+            $"{store}: the check reports {JsonSerializer.Serialize(report)}.");
     }
 
     private async Task GiveUpAsync(ModelStore store)
