@@ -190,9 +190,9 @@ public sealed class ContentCheckTests
         await fixture.SettleAsync();
     }
 
-    internal static async Task<CheckReport> CheckAsync(StoreFixture fixture)
+    internal static async Task<CheckReport> CheckAsync(StoreFixture fixture, string? bucket = null)
     {
-        fixture.Store.Healing.StartCheck(new CheckRequest { Id = "check", Verifies = true, Contents = new(0, 1) });
+        fixture.Store.Healing.StartCheck(new CheckRequest { Id = "check", Bucket = bucket, Verifies = true, Contents = new(0, 1) });
         while (fixture.Store.Healing.GetCheck()!.IsRunning)
         {
             await fixture.SettleAsync();

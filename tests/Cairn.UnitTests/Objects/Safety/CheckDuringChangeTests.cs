@@ -6,6 +6,7 @@ using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Store;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
+using static Cairn.UnitTests.Objects.Healing.ContentCheckTests;
 
 namespace Cairn.UnitTests.Objects.Safety;
 
@@ -134,16 +135,5 @@ public sealed class CheckDuringChangeTests
         TestBody body = new(StoreFixture.Bytes(Size, seed));
         Assert.True((await fixture.OtherStore.PutAsync(StoreFixture.Request("a"), body, default)).IsOk);
         await fixture.SettleAsync();
-    }
-
-    private static async Task<CheckReport> CheckAsync(StoreFixture fixture)
-    {
-        fixture.Store.Healing.StartCheck(new CheckRequest { Id = "check", Verifies = true, Contents = new(0, 1) });
-        while (fixture.Store.Healing.GetCheck()!.IsRunning)
-        {
-            await fixture.SettleAsync();
-        }
-
-        return fixture.Store.Healing.GetCheck()!;
     }
 }

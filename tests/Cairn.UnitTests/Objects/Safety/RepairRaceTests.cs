@@ -1,5 +1,4 @@
 using Cairn.Drives.Shards;
-using Cairn.Objects.Checks;
 using Cairn.Objects.Store;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;
@@ -7,6 +6,7 @@ using Cairn.UnitTests.Objects.Recoding;
 using Cairn.UnitTests.Objects.Store;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
+using static Cairn.UnitTests.Objects.Healing.ContentCheckTests;
 
 namespace Cairn.UnitTests.Objects.Safety;
 
@@ -14,6 +14,7 @@ namespace Cairn.UnitTests.Objects.Safety;
 [Trait("suite", "slow")]
 public sealed class RepairRaceTests
 {
+    private const string Bucket = StoreFixture.Bucket;
     private const int Size = 140_000;
 
     [Theory]
@@ -50,10 +51,11 @@ public sealed class RepairRaceTests
             };
         }
 
-        Assert.True((await CheckAsync(rig.Fixture)).IsWhole, $"The check reports damage after a change at call {moment}.");
+        Assert.True((await CheckAsync(rig.Fixture, Bucket)).IsWhole, $"The check reports damage after a change at call {moment}.");
         Array.ForEach(rig.Fixture.Drives, drive => drive.Device = null);
         await (changing ?? Task.CompletedTask);
-        Assert.True(await CheckAsync(rig.Fixture) is { IsWhole: true, Repaired: 0 }, $"A change at call {moment} has hidden damage.");
+        Assert.True(
+            await CheckAsync(rig.Fixture, Bucket) is { IsWhole: true, Repaired: 0 }, $"A change at call {moment} has hidden damage.");
         return changing is not null;
     }
 
@@ -70,7 +72,6 @@ public sealed class RepairRaceTests
 
     private static async Task ChangeAsync(CodeChangeRig rig, string change)
     {
-        const string Bucket = StoreFixture.Bucket;
         ObjectStore other = rig.Fixture.OtherStore;
         await (change switch
         {
@@ -79,17 +80,5 @@ public sealed class RepairRaceTests
             "tag" => other.SetTagsAsync(Bucket, "a", null, [new("k", "v")], null, default).AsTask(),
             _ => other.DeleteAsync(Bucket, "a", null, null, default).AsTask(),
         });
-    }
-
-    private static async Task<CheckReport> CheckAsync(StoreFixture fixture)
-    {
-        fixture.Store.Healing.StartCheck(
-            new CheckRequest { Id = "check", Bucket = StoreFixture.Bucket, Verifies = true, Contents = new(0, 1) });
-        while (fixture.Store.Healing.GetCheck()!.IsRunning)
-        {
-            await fixture.SettleAsync();
-        }
-
-        return fixture.Store.Healing.GetCheck()!;
     }
 }
