@@ -1,9 +1,12 @@
 using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Cairn.Client.S3;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
 namespace Cairn.UnitTests.Client;
 
@@ -19,6 +22,7 @@ internal sealed class ScriptedServer : IAsyncDisposable
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration()
+            .UseSockets(sockets => sockets.CreateBoundListenSocket = BindWithSmallBuffer)
             .UseUrls(certificate is null ? "http://127.0.0.1:0" : "https://127.0.0.1:0")
             .ConfigureKestrel(
                 kestrel => kestrel.ConfigureHttpsDefaults(https => https.ServerCertificate = certificate));
@@ -81,4 +85,15 @@ internal sealed class ScriptedServer : IAsyncDisposable
     public static Task StaySilentAsync(HttpContext call) => Task.Delay(TimeSpan.FromDays(1), call.RequestAborted);
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
+
+    /// <remarks>
+    /// The kernel would otherwise enlarge the buffer to several MiB. A client cannot see a slow script read what has already
+    /// arrived, so the length of the silence after an upload would depend on chance.
+    /// </remarks>
+    private static Socket BindWithSmallBuffer(EndPoint address)
+    {
+        Socket socket = SocketTransportOptions.CreateDefaultBoundListenSocket(address);
+        socket.ReceiveBufferSize = 128 << 10;
+        return socket;
+    }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.IO.Pipelines;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
@@ -113,9 +114,12 @@ public sealed class StallTests
     {
         call.Features.Get<IHttpMinRequestBodyDataRateFeature>()!.MinDataRate = null;
         byte[] buffer = new byte[128 << 10];
-        for (int step = 0; step < 40 && call.Request.Path == "/b/slow"; step++)
+        long startedAt = Stopwatch.GetTimestamp();
+        for (int step = 1; step <= 40 && call.Request.Path == "/b/slow"; step++)
         {
-            await Task.Delay(Step);
+            // The steps follow a schedule, so that the delays of a busy machine do not add up while the buffers are drained.
+            TimeSpan pause = (Step * step) - Stopwatch.GetElapsedTime(startedAt);
+            await Task.Delay(pause > TimeSpan.Zero ? pause : TimeSpan.Zero);
             if (call.Request.Method == "PUT")
             {
                 await call.Request.Body.ReadExactlyAsync(buffer);
