@@ -141,7 +141,8 @@ if [ "$goal" != folder ]; then
 fi
 if [ "$goal" != folder ] && [ -z "$requested" ]; then
   for library in Cairn.Testing.Core Cairn.Testing Cairn.Aspire.Hosting; do
-    dotnet pack "src/$library" --nologo -v quiet -p:RunAnalyzers=false -p:ArtifactsPath="$PWD/artifacts/pack" -o "$unfinished"
+    build_project "src/$library/$library.csproj"
+    dotnet pack "src/$library" -c Release --no-build --nologo -v quiet -o "$unfinished"
     deliver "$library.$version.nupkg"
   done
 fi
