@@ -111,13 +111,20 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
 
         // The current version may be a replica of the target's own object. Our older versions must not overwrite that object.
         Attempt attempt = new(rules, change, outcome, SparesOthers: current is not null && ReplicaMark.IsReplica(target.Bucket, current));
-        outcome.IsHeld = change.Purpose != KeyPurpose.Overwrite
-            && ((history.MayLag(change, current) && await HasNewerCopyAsync(attempt, history, current, cancellationToken))
-                || await WouldCoverNewerAsync(attempt, history, versions, current, cancellationToken));
-        if (!outcome.IsHeld && change.Purpose != KeyPurpose.Check)
+        outcome.IsHeld = !attempt.Overwrites
+            && history.MayLag(change, current) && await HasNewerCopyAsync(attempt, history, current, cancellationToken);
+        if (outcome.IsHeld || change.Purpose == KeyPurpose.Check)
         {
-            await UpdateAsync(attempt, versions, current, cancellationToken);
+            return;
         }
+
+        // Older versions do not hold a key, because the search for newer copies sees only the current one and would release it.
+        if (!attempt.Overwrites && await WouldCoverNewerAsync(attempt, history, versions, current, cancellationToken))
+        {
+            attempt = attempt with { SparesOthers = true };
+        }
+
+        await UpdateAsync(attempt, versions, current, cancellationToken);
     }
 
     /// <summary>Lists a page of the target, without the objects that are dated before a time.</summary>

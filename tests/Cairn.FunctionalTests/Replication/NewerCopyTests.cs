@@ -64,9 +64,7 @@ public sealed class NewerCopyTests
             S3Request import = new S3Request(HttpMethod.Put, Bucket, "imported") { Body = "old"u8.ToArray() }.With("versionId", "null")
                 .WithHeaders([new("x-minio-source-replication-request", "true"), new("x-minio-source-mtime", "2020-01-01T00:00:00Z")]);
             using HttpResponseMessage imported = await pair.Source.Client.SendRequestAsync(import, Token);
-            byte[] tags = "<Tagging><TagSet><Tag><Key>a</Key><Value>b</Value></Tag></TagSet></Tagging>"u8.ToArray();
-            using HttpResponseMessage tagged = await pair.Source.Client.SendRequestAsync(
-                new S3Request(HttpMethod.Put, Bucket, "changed") { Body = tags }.With("tagging", ""), Token);
+            using HttpResponseMessage tagged = await pair.Source.Client.SendRequestAsync(TagChanged(), Token);
             await Waiting.UntilAsync(async () => (await pair.ReportAsync()).SentVersions == 4 ? null : "Some are not sent.");
             Assert.Equal(2020, (await pair.Source.Client.DescribeObjectAsync(Bucket, "imported", Token))!.ModifiedAt!.Value.Year);
         });
@@ -83,6 +81,9 @@ public sealed class NewerCopyTests
         await using ReplicatedPair pair = await StartAsync(isVersioned: true);
         await PutAsync(pair.Source, "changed", "monday");
         await PutAsync(pair.Source, "same", "monday");
+        using HttpResponseMessage head =
+            await pair.Source.Client.SendRequestAsync(new S3Request(HttpMethod.Head, Bucket, "changed"), Token);
+        string version = head.Headers.GetValues("x-amz-version-id").Single();
         await pair.Source.Client.DeleteObjectAsync(Bucket, "changed", Token);
         await BackUpAndRestoreAsync(pair, () => PutAsync(pair.Target, "changed", "tuesday"));
 
@@ -91,6 +92,13 @@ public sealed class NewerCopyTests
             await pair.Target.Client.DescribeObjectAsync(Bucket, "same", Token) is null ? "The bucket is not listed." : null);
         await pair.WaitForStatusAsync("ok");
         Assert.Equal("changed=tuesday same=monday", await ReadAsync(pair.Target));
+
+        // The result is the same if the change log names the version after the search for newer copies has passed its key.
+        using HttpResponseMessage tagged = await pair.Source.Client.SendRequestAsync(TagChanged().With("versionId", version), Token);
+        await PutAsync(pair.Source, "later", "wednesday");
+        await WaitForAsync(pair.Target, "changed=tuesday later=wednesday same=monday");
+        await pair.WaitForStatusAsync("ok");
+        Assert.Equal("changed=tuesday later=wednesday same=monday", await ReadAsync(pair.Target));
     }
 
     [Fact]
@@ -203,6 +211,11 @@ public sealed class NewerCopyTests
         await pair.WaitForStatusAsync("failing changed");
         Assert.Equal(Newer, await ReadAsync(pair.Target));
     }
+
+    private static S3Request TagChanged() => new S3Request(HttpMethod.Put, Bucket, "changed")
+    {
+        Body = "<Tagging><TagSet><Tag><Key>a</Key><Value>b</Value></Tag></TagSet></Tagging>"u8.ToArray(),
+    }.With("tagging", "");
 
     private static async Task WriteMondayAsync(ReplicatedPair pair, string elements)
     {
